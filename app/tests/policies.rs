@@ -276,7 +276,8 @@ fn editor_expands_only_the_sections_that_are_in_use() {
 #[test]
 fn policy_list_links_a_pending_change_to_its_request() {
     let pending_change = PendingChange {
-        policy: policy().id,
+        subject: service::policies::ChangeSubject::Policy(policy().id),
+        is_new: false,
         request: RequestId(Uuid::from_u128(47)),
         number: 47,
         description: "Bind to api / production".to_owned(),

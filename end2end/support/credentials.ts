@@ -174,13 +174,14 @@ export async function checkVerifier(site: IssuingSite, verifier: Verifier) {
     }
     expect(new Set(site.server.output().match(/kid\W+[\w-]{43}/g)).size).toBe(2);
   });
+  const approveChange = (change: { request: string }) => ben.post(`/requests/${change.request}/reviews`, { verdict: "approve" });
   await test.step("a self-approved job can't", async () => {
-    await rest.post(`/approval-policies/${protection.policy}/versions`, { policy: { ...POLICY, requesterCanApprove: true } });
+    await approveChange(await rest.post(`/approval-policies/${protection.policy}/versions`, { policy: { ...POLICY, requesterCanApprove: true } }));
     await (await job().approvedBy(ana)).cannotWrite("subject unreviewed:");
     await approvedJobWrites();
   });
   await test.step("a job in test mode can't", async () => {
-    await rest.patch(`/policy-bindings/${protection.binding}`, { mode: "observe" });
+    await approveChange(await rest.patch(`/policy-bindings/${protection.binding}`, { mode: "observe" }));
     await job().cannotWrite("subject unreviewed:");
   });
 }

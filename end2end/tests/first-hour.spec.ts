@@ -67,7 +67,7 @@ test.describe("an empty installation", () => {
     await expect(main(page)).toContainText("2 invitations aren't accepted yet. View invitations");
     await link(page, "Home").click();
     const steps = card(page, "Set up your first approval policy");
-    await expect(steps).toContainText("3 of 8 steps done");
+    await expect(steps).toContainText("3 of 7 steps done");
     await expect(steps).toContainText("Production needs 2 approvals, including SRE. You can't approve your own requests. 2 invitations aren't accepted yet.");
     await axe(page);
 

@@ -70,6 +70,7 @@ test("the preview updates as the form changes", async ({ rest, owner, join, visi
   await field(owner, "From hour").fill("18");
   await field(owner, "To hour").fill("9");
   await owner.getByRole("combobox", { name: "Time zone" }).fill("America/New_York");
+  await choices(owner, "Day and hours").getByRole("radio", { name: /^Both/ }).check();
 
   await expect(summary(owner).locator("dd")).toHaveText([
     "Deploy",
@@ -90,11 +91,7 @@ test("the preview updates as the form changes", async ({ rest, owner, join, visi
   await expect(aside(owner)).not.toContainText("Needed to save");
   await axe(owner);
 
-  const gap = owner.getByText("Tuesday 22:00 and Saturday 12:00 aren't covered");
-  await expect(gap).toBeVisible();
-  await owner.getByRole("button", { name: "Switch to days or hours" }).press("Enter");
-  await expect(choices(owner, "Day and hours").getByRole("radio", { name: /^Either/ })).toBeFocused();
-  await expect(gap).toBeHidden();
+  await choices(owner, "Day and hours").getByRole("radio", { name: /^Automatic/ }).check();
   await teamCheckbox(owner, /^platform/).check();
   await field(owner, "Approvals").fill("9");
   await expect(aside(owner)).toContainText("on Saturday, Sunday, or from 18:00 to 09:00 (America/New_York)");

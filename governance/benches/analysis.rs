@@ -100,7 +100,7 @@ fn build_facts(policy: fn(u64) -> Policy) -> Facts {
         place: Place::Organization,
         mode: Mode::Enforce,
     });
-    let policies = PolicySet { bindings: bindings.collect(), policies }.into();
+    let policies = PolicySet { bindings: bindings.collect(), policies, ..PolicySet::default() }.into();
     Facts { roster: roster(), resources: resources(), policies, ..Facts::default() }
 }
 

@@ -82,6 +82,6 @@ fn main() {
         place: Place::Organization,
         mode: Mode::Enforce,
     });
-    let set = PolicySet { bindings: bindings.collect(), policies };
+    let set = PolicySet { bindings: bindings.collect(), policies, ..PolicySet::default() };
     report("what a member's leaving does to 20 policies", fastest_run(3, || impact(&roster, &after, &set, &[])), true);
 }

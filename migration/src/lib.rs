@@ -107,6 +107,7 @@ mod m0087_release_contents;
 mod m0088_ruled_out_dangers;
 mod m0089_headlines;
 mod m0090_handled_mails;
+mod m0091_policy_guards;
 mod postgres_faults;
 mod postgres_options;
 
@@ -209,6 +210,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0088_ruled_out_dangers::Migration),
             Box::new(m0089_headlines::Migration),
             Box::new(m0090_handled_mails::Migration),
+            Box::new(m0091_policy_guards::Migration),
         ]
     }
 }

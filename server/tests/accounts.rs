@@ -59,7 +59,7 @@ async fn setup_link_works_once_and_signs_in_the_owner() {
     let home = browser.get("/").await;
     home.assert_status_ok();
     home.assert_text_contains("Countersign is set up");
-    home.assert_text_contains("0 of 8 steps done");
+    home.assert_text_contains("0 of 7 steps done");
     assert_eq!(current_organization(&browser).await.as_deref(), Some("Acme & Söhne"));
 
     let late = site.browser();

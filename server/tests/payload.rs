@@ -106,11 +106,19 @@ async fn outsiders_of_a_restricted_project_get_no_secret_on_any_page() {
     let project = governance::ids::ProjectId(directory::projects::list(system, &owner).await.unwrap()[0].id).into();
     let access = serde_json::from_value(json!({ "mode": "restricted", "grants": [] })).unwrap();
     let Err(service::Error::Unconfirmed(impact)) =
-        service::resource_access::set(system, &owner, project, &access, None).await
+        service::resource_access::set(system, &owner, project, &access, &Default::default()).await
     else {
         panic!("the owner would be refused");
     };
-    service::resource_access::set(system, &owner, project, &access, Some(impact.digest())).await.unwrap();
+    service::resource_access::set(
+        system,
+        &owner,
+        project,
+        &access,
+        &service::policies::ChangeReason::new("", Some(impact.digest())),
+    )
+    .await
+    .unwrap();
     let cluster = serde_json::from_value(json!({ "slug": "eu-1", "name": "EU" })).unwrap();
     directory::clusters::create(system, &owner, cluster, None).await.unwrap();
     let copy = json!({ "action": "cluster.restart", "target": { "cluster": "eu-1" }, "resubmissionOf": id,

@@ -158,7 +158,7 @@ async fn user_without_a_second_factor_can_open_organizations_that_require_none()
         require_second_factor: Some(true),
         ..OrganizationBody::default()
     };
-    directory::organization::update(&site.system, &owner, body).await.unwrap();
+    directory::organization::update(&site.system, &owner, body, "").await.unwrap();
 
     let page = browser.get("/login").await.text();
     assert!(page.contains("Add a second factor") && page.contains("Open Branch"), "{page}");

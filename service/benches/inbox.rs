@@ -130,7 +130,8 @@ async fn seed_organization(count: u32) -> (World, SampleOrganization) {
     targets.push(Target { project: Some(cast.api), environment: Some(cast.production), cluster: Some(cast.eu_1) });
     let facts = facts::load(&world.system.store.read().await.unwrap(), cast.organization).await.unwrap();
     let policies = facts.policies.policies.iter().cloned();
-    let matched = policies.map(|policy| PolicyMatch { policy, bindings: Vec::new(), mode: Mode::Enforce });
+    let matched =
+        policies.map(|policy| PolicyMatch { policy, bindings: Vec::new(), mode: Mode::Enforce, is_guard: false });
     History {
         organization: cast.organization,
         requesters: &everyone,

@@ -43,7 +43,7 @@ async fn main() {
         organization: cast.organization,
         requesters: &[cast.el.member, cast.ana.member, cast.bo.member, cast.cy.member],
         targets: &[Target { project: Some(cast.api), environment: Some(cast.production), ..Target::default() }],
-        matched: &[PolicyMatch { policy: frozen, bindings, mode: Mode::Enforce }],
+        matched: &[PolicyMatch { policy: frozen, bindings, mode: Mode::Enforce, is_guard: false }],
         count: REQUEST_COUNT,
         is_pending: |_| false,
         until: noon(),

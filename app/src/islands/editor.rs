@@ -11,8 +11,8 @@ use words::view;
 
 use super::dom::{attribute, closest, find, target};
 use super::facts::{self, PreviewContext};
+use super::hydrated;
 use super::inline_errors::{ERROR_TEMPLATE_ID, InlineErrors};
-use super::{hydrated, off_hours};
 use crate::components::editor::{EditorPreview, PolicyPreviewCards};
 use crate::form;
 use crate::kit::field::FieldError;
@@ -101,7 +101,6 @@ fn follow_form(form_id: &str, state: PreviewState) {
 
     let mut refresh_soon = debounce(DEBOUNCE_DELAY, move |context: Arc<PreviewContext>| {
         let Some(form) = read_policy_form(&form) else { return };
-        off_hours::show_gap(form.clone().into_body().conditions.describe_off_hours_gap().as_deref());
         let next = context.preview(form);
         errors.with_value(|errors| errors.show(&next.draft.problems));
         state.show(next);
@@ -125,7 +124,6 @@ fn listen_for_edits(form: String, on_edit: impl Fn(&str, bool) + Clone + 'static
     let listeners = [
         window_event_listener(ev::input, move |event| report_input(event, false)),
         window_event_listener(ev::change, move |event| report(event, true)),
-        window_event_listener(ev::click, |event| off_hours::switch_to_either(&event)),
     ];
     on_cleanup(move || {
         for listener in listeners {

@@ -22,7 +22,6 @@ mod facts;
 mod inline_errors;
 pub mod list_keys;
 pub mod name_picker;
-pub(crate) mod off_hours;
 pub mod selection;
 
 use leptos::prelude::*;

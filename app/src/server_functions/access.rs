@@ -1,10 +1,11 @@
 //! The server function that sets the access to a project or a cluster.
 
 use governance::ids::{ClusterId, ProjectId};
+use governance::organization::access_body::AccessBody;
 use governance::organization::grants::AccessMode;
 use governance::payloads::payload::Digest;
-use governance::wire::grants::AccessBody;
 use leptos::prelude::*;
+use service::policies::ChangeReason;
 use service::resource_access;
 
 use crate::components::settings::AccessChoices;
@@ -31,6 +32,7 @@ pub async fn set_access(
     #[server(default)]
     #[server(rename = "readers.more")]
     more_readers: String,
+    #[server(default)] reason: String,
     #[server(default)] confirmed: Option<Digest>,
 ) -> Result<(), AppError> {
     let (resource, page) = match (project, cluster) {
@@ -42,7 +44,8 @@ pub async fn set_access(
     let choices = AccessChoices::load(&system, &caller, resource).await?;
     let (grantees, limited) = (append_names(grantees, &more_grantees), append_names(limited, &more_limited));
     let grants = choices.parse(&grantees, &limited, &append_names(readers, &more_readers))?;
-    resource_access::set(&system, &caller, resource, &AccessBody { mode, grants }, confirmed).await?;
-    form::redirect_with_notice(&page, t!(grants.saved));
+    let reason = ChangeReason::new(reason, confirmed);
+    let saved = resource_access::set(&system, &caller, resource, &AccessBody { mode, grants }, &reason).await?;
+    form::redirect_after_gate(&saved.outcome, &page, t!(grants.saved));
     Ok(())
 }

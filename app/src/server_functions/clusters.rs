@@ -2,12 +2,11 @@
 
 use governance::ids::ClusterId;
 use governance::organization::labels::parse_labels;
-use governance::policy::production::preset_cluster_environment;
 use governance::wire::directory::ClusterBody;
 use leptos::prelude::*;
 use service::Idempotency;
-use service::directory::Consent;
-use service::directory::clusters;
+use service::directory::{Saved, clusters};
+use service::policies::ChangeReason;
 
 use super::environments::FROM_NAME;
 use crate::session::{caller, system};
@@ -23,10 +22,6 @@ pub async fn create_cluster(
     #[server(default)] aliases: String,
     #[server(default)] once: String,
 ) -> Result<(), AppError> {
-    let environment = match environment.as_str() {
-        FROM_NAME => preset_cluster_environment(&slug, &name).unwrap_or_default(),
-        _ => environment,
-    };
     let body = cluster_body(name, slug, environment, &labels, &aliases);
     let key = Idempotency::for_form(&once, "clusters", &body)?;
     let cluster = clusters::create(&system()?, &caller().await?, body, key.as_ref()).await?;
@@ -39,7 +34,7 @@ pub async fn create_cluster(
 ///
 /// If a binding applies to the cluster, changing its labels or environment needs `policies.manage`. If a policy would
 /// stop applying to a target, the first call fails with a warning. To go on, call again with the warning's digest in
-/// `confirmed`. That's refused if changes to the policy require approval.
+/// `confirmed`. The change can then need that policy's approvals.
 #[server(endpoint = "clusters/update")]
 pub async fn update_cluster(
     id: ClusterId,
@@ -48,12 +43,13 @@ pub async fn update_cluster(
     #[server(default)] environment: String,
     #[server(default)] labels: String,
     #[server(default)] aliases: String,
+    #[server(default)] reason: String,
     #[server(default)] confirmed: String,
 ) -> Result<(), AppError> {
     let body = cluster_body(name, slug, environment, &labels, &aliases);
-    let cluster =
-        clusters::update(&system()?, &caller().await?, id, body, Consent::Required(confirmed.parse().ok())).await?;
-    form::redirect_with_notice(&format!("/settings/clusters/{id}"), &t!(clusters.saved, name = cluster.name));
+    let reason = ChangeReason::new(reason, confirmed.parse().ok());
+    let Saved { view, outcome } = clusters::update(&system()?, &caller().await?, id, body, &reason).await?;
+    form::redirect_after_gate(&outcome, &format!("/settings/clusters/{id}"), &t!(clusters.saved, name = view.name));
     Ok(())
 }
 
@@ -68,5 +64,11 @@ pub async fn delete_cluster(id: ClusterId) -> Result<(), AppError> {
 
 fn cluster_body(name: String, slug: String, environment: String, labels: &str, aliases: &str) -> ClusterBody {
     let aliases = Some(aliases.lines().map(str::to_owned).collect());
-    ClusterBody { slug, name, environment: Some(environment), aliases, labels: Some(parse_labels(labels)) }
+    ClusterBody {
+        slug,
+        name,
+        environment: Some(environment).filter(|choice| choice != FROM_NAME),
+        aliases,
+        labels: Some(parse_labels(labels)),
+    }
 }

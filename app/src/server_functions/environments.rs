@@ -3,12 +3,13 @@
 use governance::Action;
 use governance::ids::{ClusterId, EnvironmentId};
 use governance::organization::labels::parse_labels;
-use governance::policy::production::preset_counts_as;
 use governance::wire::directory::EnvironmentBody;
 use governance::wire::directory::EnvironmentView;
+use governance::wire::policies::ChangeOutcome;
 use leptos::prelude::*;
 use service::Idempotency;
-use service::directory::{Consent, environments, production};
+use service::directory::{Saved, environments, production};
+use service::policies::ChangeReason;
 use service::requests::gated;
 
 use crate::session::{caller, system};
@@ -30,7 +31,6 @@ pub async fn create_environment(
     counts_as: String,
     #[server(default)] once: String,
 ) -> Result<(), AppError> {
-    let counts_as = if counts_as == FROM_NAME { preset_counts_as(&name).unwrap_or_default() } else { counts_as };
     let body = environment_body(project, name, cluster, &labels, &aliases, counts_as);
     let key = Idempotency::for_form(&once, "environments", &body)?;
     let created = environments::create(&system()?, &caller().await?, body, key.as_ref()).await?;
@@ -43,8 +43,8 @@ pub async fn create_environment(
 /// cluster.
 ///
 /// Needs `policies.manage` if a binding applies to the environment. If a policy or schedule would stop applying to it, the first
-/// call fails with a warning. To go on, call again with the warning's digest in `confirmed`. That's refused if changes
-/// to the policy require approval.
+/// call fails with a warning. To go on, call again with the warning's digest in `confirmed`. The change can then
+/// need that policy's approvals.
 #[server(endpoint = "environments/update")]
 pub async fn update_environment(
     id: EnvironmentId,
@@ -55,16 +55,15 @@ pub async fn update_environment(
     #[server(default)]
     #[server(rename = "countsAs")]
     counts_as: String,
+    #[server(default)] reason: String,
     #[server(default)] confirmed: String,
 ) -> Result<(), AppError> {
     // An environment can't move to another project, so the project stays empty.
     let body = environment_body(String::new(), name, cluster, &labels, &aliases, counts_as);
-    let saved =
-        environments::update(&system()?, &caller().await?, id, body, Consent::Required(confirmed.parse().ok())).await?;
-    form::redirect_with_notice(
-        &format!("/settings/environments/{id}"),
-        &t!(environments.saved, name = saved.name, warnings = coverage_notes(&saved).await?),
-    );
+    let reason = ChangeReason::new(reason, confirmed.parse().ok());
+    let Saved { view, outcome } = environments::update(&system()?, &caller().await?, id, body, &reason).await?;
+    let notice = t!(environments.saved, name = view.name, warnings = coverage_notes(&view).await?);
+    form::redirect_after_gate(&outcome, &format!("/settings/environments/{id}"), &notice);
     Ok(())
 }
 
@@ -122,11 +121,15 @@ pub async fn unfreeze_environment(id: EnvironmentId, #[server(default)] reason: 
 /// Deletes an environment and its bindings. Needs `policies.manage` if a binding applies to it. Fails with 409 while
 /// it's frozen.
 #[server(endpoint = "environments/delete")]
-pub async fn delete_environment(id: EnvironmentId) -> Result<(), AppError> {
+pub async fn delete_environment(id: EnvironmentId, #[server(default)] reason: String) -> Result<(), AppError> {
     let (system, caller) = (system()?, caller().await?);
     let project = environments::show(&system, &caller, id).await?.project.id;
-    environments::delete(&system, &caller, id).await?;
-    form::redirect_with_notice(&format!("/settings/projects/{project}"), t!(environments.deleted));
+    let outcome = environments::delete(&system, &caller, id, &reason).await?;
+    let page = match outcome {
+        ChangeOutcome::Done { .. } => format!("/settings/projects/{project}"),
+        ChangeOutcome::Pending { .. } => format!("/settings/environments/{id}"),
+    };
+    form::redirect_after_gate(&outcome, &page, t!(environments.deleted));
     Ok(())
 }
 
@@ -145,6 +148,6 @@ fn environment_body(
         cluster: Some(cluster),
         aliases,
         labels: Some(parse_labels(labels)),
-        counts_as: Some(counts_as),
+        counts_as: Some(counts_as).filter(|choice| choice != FROM_NAME),
     }
 }

@@ -23,6 +23,7 @@ pub async fn update_organization(
     #[server(default)]
     #[server(rename = "requireSecondFactor")]
     require_second_factor: String,
+    #[server(default)] reason: String,
 ) -> Result<(), AppError> {
     // Map unparsable hours to an invalid value, so that validation reports the field.
     let hours = |text: &str| text.trim().parse().unwrap_or(0);
@@ -34,8 +35,8 @@ pub async fn update_organization(
         superseding,
         require_second_factor: Some(require_second_factor == "true"),
     };
-    service::directory::organization::update(&system()?, &caller().await?, body).await?;
-    form::redirect_with_notice("/settings/organization", t!(organization.saved));
+    let saved = service::directory::organization::update(&system()?, &caller().await?, body, &reason).await?;
+    form::redirect_after_gate(&saved.outcome, "/settings/organization", t!(organization.saved));
     Ok(())
 }
 

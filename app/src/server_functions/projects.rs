@@ -6,7 +6,8 @@ use governance::wire::policies::ChangeOutcome;
 use governance::wire::project_lists::ProjectListBody;
 use leptos::prelude::*;
 use service::Idempotency;
-use service::directory::import::import;
+use service::directory::Saved;
+use service::directory::import::{import, import_and_move};
 use service::directory::projects;
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -51,20 +52,31 @@ pub async fn create_project(
 
 /// Creates what is missing of a list, if it's the one whose preview the user saw. `previewed` is that list's
 /// [`fingerprint`]. Otherwise it returns an empty error, so that the page refills the form and shows the preview.
+/// With that value in `moved`, it also moves projects to the teams that the list names.
 #[server(endpoint = "projects/import")]
 pub async fn import_projects(
     #[server(default)] list: String,
     #[server(default)] previewed: String,
+    #[server(default)] moved: String,
+    #[server(default)] reason: String,
 ) -> Result<(), AppError> {
     let (system, caller) = (system()?, caller().await?);
-    if previewed != fingerprint(&list) {
+    let moves = moved == fingerprint(&list);
+    if !moves && previewed != fingerprint(&list) {
         return Err(AppError::new(PREVIEW_STATUS, ""));
     }
-    let notice = match import(&system, &caller, ProjectListBody { list, dry_run: false }).await?.describe_additions() {
-        Some(additions) => t!(projects.imported, additions),
-        None => t!(projects.nothing_missing).to_owned(),
+    let Saved { view, outcome } = match moves {
+        true => import_and_move(&system, &caller, list, &reason).await?,
+        false => {
+            let view = import(&system, &caller, ProjectListBody { list, dry_run: false }).await?;
+            Saved { view, outcome: ChangeOutcome::Done { request: None } }
+        }
     };
-    form::redirect_with_notice("/environments", &notice);
+    let created = view.describe_additions().map(|additions| t!(projects.imported, additions));
+    let moved = (moves && !view.moves.is_empty()).then(|| t!(projects.moved, count = view.moves.len()));
+    let done = Vec::from_iter(created.into_iter().chain(moved)).join(" ");
+    let notice = if done.is_empty() { t!(projects.nothing_missing) } else { &done };
+    form::redirect_after_gate(&outcome, "/environments", notice);
     Ok(())
 }
 

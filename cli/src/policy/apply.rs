@@ -4,7 +4,7 @@ use super::plan;
 use super::sources::PolicySources;
 use crate::client::{CliFailure, Client, ServerArgs};
 use crate::output::{BOLD, DIM, GREEN, OutputFormat, YELLOW, write_json};
-use crate::{Streams, exit, value_or_status};
+use crate::{Streams, ci, exit, value_or_status};
 use governance::Digest;
 use governance::authoring::policy_file::Plan;
 use governance::wire::policies::ChangeOutcome;
@@ -30,6 +30,9 @@ pub struct Args {
     #[arg(help = t!(help.policy_apply_confirm))]
     #[arg(long, value_name = "DIGEST")]
     confirm: Option<Digest>,
+    #[arg(help = t!(help.new_request_triggered_by))]
+    #[arg(long, env = "COUNTERSIGN_TRIGGERED_BY", value_name = "WHO")]
+    triggered_by: Option<String>,
     #[arg(help = t!(help.output))]
     #[arg(long, short, value_enum, default_value_t, value_name = "FORMAT")]
     output: OutputFormat,
@@ -99,5 +102,10 @@ fn apply_plan(args: &Args, sources: &PolicySources, plan: &Plan, client: &Client
     let confirm = args.confirm.map(|confirm| confirm.to_string());
     let mut query = vec![("prune", prune.as_str()), ("base", base.as_str()), ("reason", args.reason.as_str())];
     query.extend(confirm.as_deref().map(|confirm| ("confirm", confirm)));
+
+    // An ID token names its starter itself.
+    let from_job = || client.has_token().then(|| ci::rerun_by().or_else(ci::started_by)).flatten();
+    let starter = args.triggered_by.clone().filter(|who| !who.trim().is_empty()).or_else(from_job);
+    query.extend(starter.as_deref().map(|starter| ("triggeredBy", starter)));
     client.put("/policy-set", &query, &sources.merged)
 }

@@ -5,6 +5,7 @@ pub mod contributors;
 pub mod evaluate;
 pub mod feasibility;
 mod grouped_needs;
+mod guards;
 pub mod matching;
 mod pool;
 pub mod smallest;

@@ -4,6 +4,7 @@ use super::{Bypass, Gate, GateDecision, MissingGrant, Origin, freezing, statemen
 use crate::Timestamp;
 use crate::evaluation::ApproverPool;
 use crate::facts::Facts;
+use crate::ids::TemplateId;
 use crate::organization::action::Action;
 use crate::organization::actor::Actor;
 use crate::organization::resources::Target;
@@ -13,6 +14,7 @@ use crate::refusal::Violation;
 use crate::support::sessions::Session;
 use crate::timing::options::RequestOptions;
 use crate::timing::start::{Coverage, longest_cool_off};
+use std::collections::BTreeSet;
 
 /// A request that isn't opened yet, with everything that the gate decides on.
 #[derive(Clone, Copy, Debug)]
@@ -31,16 +33,23 @@ pub struct Proposed<'a> {
 impl Proposed<'_> {
     /// Decides whether the request is allowed, pending, bypassed or blocked.
     pub fn decide(self, facts: &Facts, at: Timestamp) -> GateDecision {
-        self.decide_with(Origin::Caller, facts, at)
+        self.decide_with(Origin::Caller, None, facts, at)
     }
 
     /// Like [`Self::decide`], for a change at a cluster's gate. That needs no grant, since Kubernetes has authorized it.
     pub fn decide_at_cluster(self, facts: &Facts, at: Timestamp) -> GateDecision {
-        self.decide_with(Origin::ClusterGate, facts, at)
+        self.decide_with(Origin::ClusterGate, None, facts, at)
     }
 
-    pub(crate) fn decide_with(self, origin: Origin, facts: &Facts, at: Timestamp) -> GateDecision {
-        let resolution = self.find_policies(facts, at);
+    /// See [`ResolveInput::guards`].
+    pub(crate) fn decide_with(
+        self,
+        origin: Origin,
+        guards: Option<&BTreeSet<TemplateId>>,
+        facts: &Facts,
+        at: Timestamp,
+    ) -> GateDecision {
+        let resolution = self.find_policies(origin, guards, facts, at);
         let enforced: Vec<&PolicyMatch> = resolution.enforced().collect();
         let needs_approval = !enforced.is_empty();
 
@@ -79,13 +88,21 @@ impl Proposed<'_> {
         }
     }
 
-    fn find_policies(self, facts: &Facts, at: Timestamp) -> Resolution {
+    fn find_policies(
+        self,
+        origin: Origin,
+        guards: Option<&BTreeSet<TemplateId>>,
+        facts: &Facts,
+        at: Timestamp,
+    ) -> Resolution {
         let input = ResolveInput {
             actions: self.actions,
             targets: self.targets,
             at,
             assessment: self.assessment,
             start_period: self.options.start_period(at),
+            is_at_gate: origin == Origin::ClusterGate,
+            guards,
         };
         facts.policies.resolve(&input, &facts.resources, facts.settings.timezone)
     }

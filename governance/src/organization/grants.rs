@@ -121,6 +121,15 @@ impl ResourceAccess {
         self.grants.iter().filter(|grant| grant.level == GrantLevel::Request).map(|grant| grant.to)
     }
 
+    /// Puts one team in place of those that can request in every environment. Other grants stay.
+    #[must_use]
+    pub fn moved_to(mut self, id: TeamId) -> Self {
+        let replaced = &self.unlimited_teams() | &[id].into();
+        self.grants.retain(|grant| !matches!(grant.to, Grantee::Team(team) if replaced.contains(&team)));
+        self.grants.extend(Self::for_team(id).grants);
+        self
+    }
+
     /// Adds a grant for a service account in all environments.
     #[must_use]
     pub fn with_service_account(mut self, id: MemberId) -> Self {
@@ -140,6 +149,18 @@ impl ResourceAccess {
     /// Whether a service account has a grant to request in an environment, or for the resource as a whole.
     pub fn grants_service_account(&self, id: MemberId, environment: Option<EnvironmentId>) -> bool {
         self.requesters(environment).any(|to| to == Grantee::ServiceAccount(id))
+    }
+
+    /// Whether a team can approve in an environment, or for the resource as a whole, that `other` leaves out.
+    pub(crate) fn admits_more_than(&self, other: &Self, environment: Option<EnvironmentId>) -> bool {
+        other.is_restricted() && !(self.is_restricted() && self.teams(environment).is_subset(&other.teams(environment)))
+    }
+
+    /// Like [`Self::admits_more_than`], anywhere in the resource.
+    #[cfg(feature = "report")]
+    pub(crate) fn is_wider_than(&self, other: &Self) -> bool {
+        let named = self.grants.iter().flat_map(|grant| grant.environments.iter().flatten()).copied();
+        named.map(Some).chain([None]).any(|environment| self.admits_more_than(other, environment))
     }
 
     /// Takes back what an earlier change added, and keeps what later ones did.

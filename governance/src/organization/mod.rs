@@ -1,6 +1,7 @@
 //! Who and what an organization has: its people and their rights, its resources, and the actions on them.
 //! The rules of the core read these from [`Facts`](crate::Facts).
 
+pub mod access_body;
 pub mod action;
 pub(crate) mod actor;
 pub mod factor;

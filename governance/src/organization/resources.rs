@@ -49,7 +49,8 @@ pub struct Freeze {
     pub reason: String,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
 pub struct Environment {
     pub id: EnvironmentId,
     pub project: ProjectId,
@@ -57,6 +58,7 @@ pub struct Environment {
     pub name: String,
     /// The cluster that hosts the environment.
     pub cluster: Option<ClusterId>,
+    #[serde(skip)]
     pub freeze: Option<Freeze>,
     /// Other names, as pipelines and other systems write them.
     pub aliases: Vec<String>,
@@ -66,7 +68,8 @@ pub struct Environment {
     pub counts_as: Option<String>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
 pub struct Cluster {
     pub id: ClusterId,
     /// The identifier used in URLs and pipelines. Unique in the organization.
@@ -78,6 +81,7 @@ pub struct Cluster {
     pub aliases: Vec<String>,
     pub labels: Labels,
     /// `None` if the gate was never set up.
+    #[serde(skip)]
     pub gate: Option<ClusterGateSettings>,
 }
 
@@ -176,6 +180,12 @@ impl Resources {
     #[must_use]
     pub fn with_environment(mut self, environment: Environment) -> Self {
         self.0.environments.insert(environment.id, environment);
+        self
+    }
+
+    #[must_use]
+    pub fn without_environment(mut self, id: EnvironmentId) -> Self {
+        self.0.environments.remove(&id);
         self
     }
 

@@ -4,6 +4,7 @@ use super::Policy;
 use crate::ids::{BindingId, TemplateId};
 use crate::support::names;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 pub use crate::organization::resources::{Place, Scope};
 pub use crate::support::mode::Mode;
@@ -23,11 +24,22 @@ pub struct Binding {
 pub struct PolicySet {
     pub policies: Vec<Policy>,
     pub bindings: Vec<Binding>,
+    /// The policies that guard themselves: lifting one needs its own approvals (docs/reference/rules.md, section 12).
+    pub guards: BTreeSet<TemplateId>,
 }
 
 impl PolicySet {
+    /// Returns a set in which no policy guards itself yet.
+    pub const fn new(policies: Vec<Policy>, bindings: Vec<Binding>) -> Self {
+        Self { policies, bindings, guards: BTreeSet::new() }
+    }
+
     pub fn bindings_of(&self, policy: TemplateId) -> impl Iterator<Item = &Binding> {
         self.bindings.iter().filter(move |binding| binding.policy == policy)
+    }
+
+    pub(crate) fn enforced_bindings_of(&self, policy: TemplateId) -> impl Iterator<Item = &Binding> {
+        self.bindings_of(policy).filter(|binding| binding.mode == Mode::Enforce)
     }
 
     /// Returns the policies sorted by exact name, which is the order in which matched policies are reported.

@@ -1,9 +1,12 @@
 //! The input format for policies in forms, REST bodies and files. Rejects unknown fields, so a typo can't weaken one.
 
 use super::labels::{LabelValues, RequiredLabels};
+use super::presets::recovery_action_keys;
 use super::reminders::RemindersBody;
 use super::requirements::{check_minutes, check_stage};
-use super::{Approvers, Conditions, Hours, PromotionRule, Quorum, Template, TicketRule, TimeMatch, UnknownTrigger};
+use super::{
+    Approvers, Conditions, Hours, PromotionRule, Quorum, Template, TicketRule, TimeMatch, UnknownTrigger, Weekday,
+};
 use crate::organization::action::{Action, Actions};
 use crate::organization::people::Roster;
 use crate::support::fields::{FieldErrors, optional_text, required_line};
@@ -25,10 +28,11 @@ pub struct PolicyBody {
     /// The keys of the protected actions. Leave empty for all actions except `exceptActions`.
     #[serde(default)]
     pub actions: Vec<String>,
-    /// Keys of actions that aren't protected, if `actions` is empty. To avoid locking yourself out, add
-    /// `environment.policy_update` and `break_glass.initiate`.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub except_actions: Vec<String>,
+    /// Keys of actions that aren't protected, if `actions` is empty. Omit for `environment.policy_update` and
+    /// `break_glass.initiate`. An empty list means none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
+    pub except_actions: Option<Vec<String>>,
     /// The people who can approve. Omit for everyone with `requests.review`. People required by the quorum can always
     /// approve.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -114,7 +118,8 @@ pub struct ConditionsBody {
     pub end_hour: Option<i64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub timezone: Option<String>,
-    /// Whether both weekdays and hours must match (`all`), or just one of them (`any`).
+    /// Whether both weekdays and hours must match (`all`), or just one of them (`any`). Omit for `any` if the
+    /// hours cross midnight, and for `all` otherwise.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_match: Option<String>,
     /// The payload must have one of these dangers: `destroy`, `privilege`, `exposure`, `secret`. The policy also
@@ -203,6 +208,36 @@ impl PolicyBody {
         Err(errors)
     }
 
+    /// Returns `exceptActions`, or its default.
+    pub fn exceptions(&self) -> Vec<String> {
+        let default = || if self.actions.is_empty() { recovery_action_keys() } else { Vec::new() };
+        self.except_actions.clone().unwrap_or_else(default)
+    }
+
+    /// Like [`Self::check_for_save`], for the next version of `current`. Refuses a body in which a default would change
+    /// that policy, as in a file that was exported before those defaults existed.
+    pub fn check_as_version_of(
+        &self,
+        current: &Template,
+        roster: &Roster,
+        known_actions: &Actions,
+    ) -> Result<Template, FieldErrors> {
+        let next = self.check_for_save(roster, known_actions)?;
+        let mut errors = FieldErrors::default();
+        let covers_everything = current.actions.is_empty() && current.except_actions.is_empty();
+        if covers_everything && self.actions.is_empty() && self.except_actions.is_none() {
+            errors.add("exceptActions", t!(policy_errors.except_default_differs));
+        }
+
+        let Conditions { weekdays, hours, time_match, .. } = &current.conditions;
+        let needs_both = *time_match == TimeMatch::All && default_time_match(weekdays, *hours) == TimeMatch::Any;
+        let is_left_out = self.conditions.time_match.as_deref().is_none_or(str::is_empty);
+        if needs_both && is_left_out && next.conditions.time_match == TimeMatch::Any {
+            errors.add("conditions.timeMatch", t!(policy_errors.time_match_default_differs));
+        }
+        errors.or(next)
+    }
+
     /// Converts a template to the input format, with members and teams as IDs and org roles as names.
     pub fn from_template(template: &Template, roster: &Roster) -> Self {
         let role_names = |ids: &BTreeSet<_>| ids.iter().map(|id| roster.role_name(*id).to_owned()).collect();
@@ -224,7 +259,7 @@ impl PolicyBody {
             description: template.description.clone(),
             scope: template.scope.word().to_owned(),
             actions: action_keys(&template.actions),
-            except_actions: action_keys(&template.except_actions),
+            except_actions: template.actions.is_empty().then(|| action_keys(&template.except_actions)),
             approvers: template.approvers.as_ref().map(|approvers| ApproversBody {
                 users: approvers.users.iter().map(ToString::to_string).collect(),
                 teams: approvers.teams.iter().map(ToString::to_string).collect(),
@@ -244,7 +279,10 @@ impl PolicyBody {
                 start_hour: hours.map(|hours| hours.start().into()),
                 end_hour: hours.map(|hours| hours.end().into()),
                 timezone: timezone.map(|zone| zone.name().to_owned()),
-                time_match: (*time_match == TimeMatch::Any).then(|| "any".to_owned()),
+                time_match: match time_match {
+                    TimeMatch::Any => Some("any".to_owned()),
+                    TimeMatch::All => (!weekdays.is_empty() && hours.is_some()).then(|| "all".to_owned()),
+                },
                 changes: changes.words(),
                 require_reason: *require_reason,
                 unknown_trigger: unknown_trigger.map(|asked| asked.word().to_owned()),
@@ -318,7 +356,8 @@ impl ConditionsBody {
             zone.parse::<Tz>().map_err(|unknown| errors.add("conditions.timezone", unknown.to_string())).ok()
         });
         let time_match = match self.time_match.as_deref().map(str::to_lowercase).as_deref() {
-            None | Some("" | "all") => TimeMatch::All,
+            None | Some("") => default_time_match(&weekdays, hours),
+            Some("all") => TimeMatch::All,
             Some("any") => TimeMatch::Any,
             Some(_) => {
                 errors.add("conditions.timeMatch", t!(policy_errors.time_match_unknown));
@@ -351,6 +390,12 @@ impl ConditionsBody {
             require_ticket: self.require_ticket.as_ref().map(|rule| rule.check(errors)),
         }
     }
+}
+
+/// Days with hours that cross midnight mean "nights and weekends". If that's wrong, it asks for more approvals, not fewer.
+fn default_time_match(weekdays: &BTreeSet<Weekday>, hours: Option<Hours>) -> TimeMatch {
+    let crosses_midnight = hours.is_some_and(|hours| hours.start() > hours.end());
+    if crosses_midnight && !weekdays.is_empty() { TimeMatch::Any } else { TimeMatch::All }
 }
 
 fn validate_count(errors: &mut FieldErrors, field: &str, value: i64) -> u32 {
@@ -388,7 +433,7 @@ fn resolve_actions(
 }
 
 fn resolve_except_actions(errors: &mut FieldErrors, body: &PolicyBody, known_actions: &Actions) -> BTreeSet<Action> {
-    let except = resolve_actions(errors, "exceptActions", &body.except_actions, known_actions);
+    let except = resolve_actions(errors, "exceptActions", &body.exceptions(), known_actions);
     if !except.is_empty() && !body.actions.is_empty() {
         errors.add("exceptActions", t!(policy_errors.except_with_actions));
     } else if known_actions.all().all(|definition| except.contains(&definition.action)) {

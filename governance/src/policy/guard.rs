@@ -1,14 +1,16 @@
 //! Detects resource changes that would remove a target from a policy.
 //!
-//! Names, hosting clusters, labels and the organization's time zone determine which policies match. A target is guarded
-//! if a policy protects `environment.policy_update` there. Such changes must not remove a guarded target from a policy,
-//! because that would skip the approval that unbinding needs. Pipelines refer to targets by name, so moving a name to
-//! another resource counts too. A deleted target stays guarded against changes of actions and of the time zone, because
-//! someone can add it again afterwards.
+//! Names, hosting clusters and labels determine which policies match, so changing them can do what unbinding does. A
+//! target is guarded if a policy there guards itself, or protects `environment.policy_update`. Some changes can't be
+//! judged by their approvers, and are refused at such a target: pipelines refer to targets by name, so moving a name to
+//! another resource is one. A deleted target stays guarded against changes of actions, because someone can add it again
+//! afterwards.
 
-use super::{Binding, Mode, Policy, PolicySet};
-use crate::ids::{ProjectId, TemplateId};
+use super::production::{is_preview, means_production};
+use super::{Mode, Policy, PolicySet, Template};
+use crate::ids::{ClusterId, ProjectId, TemplateId};
 use crate::organization::action::{Action, Definition};
+use crate::organization::grants::{Resource, ResourceAccess};
 use crate::organization::labels::EffectiveLabels;
 use crate::organization::resources::{Environment, EnvironmentNames, Place, Resources, Scope, Target};
 use crate::timing::schedule::Schedule;
@@ -26,12 +28,57 @@ impl PolicySet {
     /// Returns the policies that are enforced at a target according to their bindings, environments and labels. Ignores
     /// the action and the time.
     pub(crate) fn enforced_at(&self, target: &Target, resources: &Resources) -> Vec<&Policy> {
-        let here =
-            |binding: &Binding| binding.mode == Mode::Enforce && binding.place.contains_target(target, resources);
+        self.policies.iter().filter(|policy| self.is_enforced_at(policy, target, resources)).collect()
+    }
+
+    pub(crate) fn is_enforced_at(&self, policy: &Policy, target: &Target, resources: &Resources) -> bool {
+        self.enforced_bindings_of(policy.id).any(|binding| binding.place.contains_target(target, resources))
+            && policy.template.conditions.matches_target(target, resources)
+    }
+
+    /// Like [`Self::enforced_at`]. A whole cluster also has the policies of the lasting environments on it.
+    fn enforced_within(&self, target: &Target, resources: &Resources) -> Vec<&Policy> {
+        let hosted = match *target {
+            Target { project: None, environment: None, cluster: Some(id) } => lasting_environments_on(id, resources),
+            _ => BTreeSet::new(),
+        };
         let holds = |policy: &&Policy| {
-            self.bindings_of(policy.id).any(here) && policy.template.conditions.matches_target(target, resources)
+            self.is_enforced_at(policy, target, resources)
+                || (hosted.iter().any(|one| self.is_enforced_at(policy, one, resources))
+                    && policy.template.protects_clusters(resources))
         };
         self.policies.iter().filter(holds).collect()
+    }
+
+    /// Returns each policy that a whole cluster has only through its environments and would lose, with that cluster.
+    /// A name that the cluster gives up loses them all.
+    pub(crate) fn lost_by_clusters(&self, before: &Resources, after: &Resources) -> Vec<(&Policy, Target)> {
+        let mut lost = Vec::new();
+        for cluster in before.clusters() {
+            let place = Place::Cluster(cluster.id);
+            let remaining = lasting_environments_on(cluster.id, after);
+            let is_changed = |one: &Target| {
+                !remaining.contains(one) || TargetAttributes::new(one, before) != TargetAttributes::new(one, after)
+            };
+            // No record says what the cluster hosted under that name, so a later holder of it couldn't be checked.
+            let frees_name = before.names(place).any(|name| !after.is_named(place, name));
+            if !frees_name && !lasting_environments_on(cluster.id, before).iter().any(is_changed) {
+                continue;
+            }
+
+            let target = place.target(before);
+            let kept = if frees_name { Vec::new() } else { self.enforced_within(&target, after) };
+            let is_lost = |policy: &&Policy| {
+                kept.iter().all(|one| one.id != policy.id) && !self.is_enforced_at(policy, &target, before)
+            };
+            lost.extend(self.enforced_within(&target, before).into_iter().filter(is_lost).map(|one| (one, target)));
+        }
+        lost
+    }
+
+    /// Returns each policy that a target would lose through a resource change, with that target.
+    pub fn lost_policies<'a>(&'a self, before: &Resources, after: &Resources) -> Vec<(&'a Policy, Target)> {
+        [self.uncovered(before, after), self.lost_by_clusters(before, after)].concat()
     }
 
     /// Returns the policies and schedules that guarded targets would lose through a resource change.
@@ -57,11 +104,11 @@ impl PolicySet {
         redirected.collect()
     }
 
-    /// Returns each policy that a target, guarded or not, would lose through a resource change, with that target.
-    pub fn uncovered<'a>(&'a self, before: &Resources, after: &Resources) -> Vec<(&'a Policy, Target)> {
+    /// Like [`Self::lost_policies`], without those that a cluster has only through its environments.
+    pub(crate) fn uncovered<'a>(&'a self, before: &Resources, after: &Resources) -> Vec<(&'a Policy, Target)> {
         let lost = changed_targets(before, after).flat_map(|target| {
-            self.no_longer_enforced(self.enforced_at(&target, before), &target, after)
-                .map(move |policy| (policy, target))
+            let held = self.enforced_at(&target, before).into_iter();
+            held.filter(move |policy| !self.is_enforced_at(policy, &target, after)).map(move |policy| (policy, target))
         });
         lost.collect()
     }
@@ -73,7 +120,7 @@ impl PolicySet {
         after: &Resources,
     ) -> impl Iterator<Item = &'a Policy> + use<'a> {
         let enforced_after: BTreeSet<TemplateId> =
-            self.enforced_at(target, after).into_iter().map(|policy| policy.id).collect();
+            self.enforced_within(target, after).into_iter().map(|policy| policy.id).collect();
         enforced_before.into_iter().filter(move |policy| !enforced_after.contains(&policy.id))
     }
 
@@ -97,6 +144,33 @@ impl PolicySet {
     ) -> Option<String> {
         let mut moved = self.moved_targets(earlier, later);
         moved.find_map(|(from, _, to)| Some(earlier.1.lost_schedule(&from, &to, later.1)?.name.clone()))
+    }
+
+    /// Like [`Self::loss_from_moved_name`], for a guard under which the later resource lets more people approve.
+    pub fn loosened_by_moved_name<'a>(
+        &'a self,
+        earlier: (Place, &'a Resources),
+        later: (Place, &Resources),
+        access: impl Fn(Resource) -> ResourceAccess,
+    ) -> Option<&'a Policy> {
+        self.moved_targets(earlier, later).find_map(|(from, held, to)| {
+            let approvers = |resource, target: &Target| {
+                let access = access(resource);
+                let environment = target.environment.filter(|_| matches!(resource, Resource::Project(_)));
+                access.is_restricted().then(|| access.teams(environment))
+            };
+            let projects = from.project.map(Resource::Project).zip(to.project.map(Resource::Project));
+            let clusters = from.cluster.map(Resource::Cluster).zip(to.cluster.map(Resource::Cluster));
+            let mut wider = projects.into_iter().chain(clusters).filter(|(old, new)| {
+                let is_kept = |teams| approvers(*new, &to).is_some_and(|now| now.is_subset(&teams));
+                !approvers(*old, &from).is_none_or(is_kept)
+            });
+
+            wider.find_map(|(resource, _)| {
+                let mut guards = held.iter().copied().filter(|policy| self.guards.contains(&policy.id));
+                guards.find(|policy| policy.template.depends_on_access(resource, earlier.1))
+            })
+        })
     }
 
     /// Returns the guarded targets that name `earlier`, each with its policies and the target that names `later`.
@@ -143,7 +217,7 @@ impl PolicySet {
             let mut others = new.iter().flat_map(|kind| related_targets(&target, *kind, resources));
             let escaped = others.find_map(|other| {
                 let there: BTreeSet<TemplateId> =
-                    self.enforced_at(&other, resources).into_iter().map(|policy| policy.id).collect();
+                    self.enforced_within(&other, resources).into_iter().map(|policy| policy.id).collect();
                 let policy = held.iter().find(|policy| policy.template.protects(action) && !there.contains(&policy.id));
                 let schedule = resources.schedules().iter().find(|bound| {
                     let is_enforced_at = |target: Target| bound.mode_at(&[target], resources) == Some(Mode::Enforce);
@@ -158,34 +232,49 @@ impl PolicySet {
         })
     }
 
-    /// Returns the names of the policies that are enforced at guarded targets and whose hours or weekdays use the
-    /// organization's time zone.
-    pub fn using_organization_zone(&self, resources: &Resources) -> Vec<&str> {
-        let held: BTreeSet<TemplateId> = self
-            .guarded_targets(guardable_targets(resources).chain(resources.deleted_targets()), resources)
-            .flat_map(|(_, held)| held)
-            .map(|policy| policy.id)
-            .collect();
-        let tied = |policy: &&Policy| {
-            let conditions = &policy.template.conditions;
-            let timed = conditions.limits_time();
-            timed && conditions.timezone.is_none() && held.contains(&policy.id)
-        };
-        self.policies.iter().filter(tied).map(|policy| policy.template.name.as_str()).collect()
+    /// Whether any target can be guarded.
+    pub fn has_guarded_targets(&self) -> bool {
+        self.policies.iter().any(|policy| self.guards_its_targets(policy))
     }
 
-    /// Returns the targets at which a policy protects policy changes at any time, each with its enforced policies.
+    fn guards_its_targets(&self, policy: &Policy) -> bool {
+        self.guards.contains(&policy.id) || policy.template.protects(Action::EnvironmentPolicyUpdate)
+    }
+
+    /// Returns the guarded targets, each with its enforced policies.
     fn guarded_targets<'a>(
         &'a self,
         targets: impl Iterator<Item = Target> + 'a,
         resources: &'a Resources,
     ) -> impl Iterator<Item = (Target, Vec<&'a Policy>)> {
         targets.filter_map(|target| {
-            let held = self.enforced_at(&target, resources);
-            let guards = |policy: &&Policy| policy.template.protects(Action::EnvironmentPolicyUpdate);
-            held.iter().any(guards).then_some((target, held))
+            let held = self.enforced_within(&target, resources);
+            held.iter().any(|policy| self.guards_its_targets(policy)).then_some((target, held))
         })
     }
+}
+
+impl Template {
+    /// Whether a resource's access decides who approves.
+    pub(crate) fn depends_on_access(&self, resource: Resource, resources: &Resources) -> bool {
+        self.approvers.is_none()
+            && !self.quorum.asks_for_nothing()
+            && (matches!(resource, Resource::Project(_)) || self.protects_clusters(resources))
+    }
+
+    /// Whether the policy protects an action that can be requested for a whole cluster.
+    pub(crate) fn protects_clusters(&self, resources: &Resources) -> bool {
+        resources.actions().all().any(|one| one.targets.contains(&Scope::Cluster) && self.protects(one.action))
+    }
+}
+
+/// Returns the environments on a cluster, without previews. Those come and go, and deleting one needs no approval.
+fn lasting_environments_on(cluster: ClusterId, resources: &Resources) -> BTreeSet<Target> {
+    let is_lasting = |target: &Target| {
+        let names = resources.environment_names(target);
+        !names.own.is_some_and(is_preview) || names.counts_as.is_some_and(means_production)
+    };
+    resources.environments_on(cluster).filter(is_lasting).collect()
 }
 
 /// Returns each schedule that a target would lose through a resource change, with that target.

@@ -24,7 +24,6 @@ pub fn presets() -> Vec<Preset> {
                 name: t!(examples.production_deploy_name).into(),
                 description: t!(examples.production_deploy_description).into(),
                 scope: "environment".into(),
-                except_actions: recovery_action_keys(),
                 quorum: QuorumBody { min_approvals: 2, required_team_ids: vec!["SRE".into()], ..QuorumBody::default() },
                 ..PolicyBody::default()
             },
@@ -36,7 +35,6 @@ pub fn presets() -> Vec<Preset> {
                 name: t!(examples.off_hours_name).into(),
                 description: t!(examples.off_hours_description).into(),
                 scope: "organization".into(),
-                except_actions: recovery_action_keys(),
                 conditions: ConditionsBody {
                     weekdays: vec!["saturday".into(), "sunday".into()],
                     start_hour: Some(18),
@@ -56,7 +54,6 @@ pub fn presets() -> Vec<Preset> {
                 name: t!(examples.production_release_name).into(),
                 description: t!(examples.production_release_description).into(),
                 scope: "project".into(),
-                except_actions: recovery_action_keys(),
                 quorum: QuorumBody {
                     min_approvals: 2,
                     required_team_ids: vec!["security".into()],

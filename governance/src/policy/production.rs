@@ -1,7 +1,7 @@
 //! Recognizes production environments by name, for policies that cover "all production environments".
 //!
-//! Policies and schedules for `production` cover a cluster only once it counts as `production`. The cluster's form and
-//! "Close these gaps" offer that, unless it counts as something else.
+//! Policies and schedules for `production` cover a cluster only once it counts as `production`. A new one does by
+//! default if it's named like production. "Close these gaps" offers that, unless it counts as something else.
 
 use super::{Mode, Place, PolicySet};
 use crate::ids::Ref;
@@ -46,7 +46,7 @@ pub fn is_production(target: &Target, resources: &Resources) -> bool {
 fn is_cluster_named_like_production(target: &Target, resources: &Resources) -> bool {
     let (None, Some(id)) = (target.environment, target.cluster) else { return false };
     let Some(Cluster { slug, name, environment: None, .. }) = resources.cluster(id) else { return false };
-    preset_cluster_environment(slug, name).is_some()
+    means_production(slug) || means_production(name)
 }
 
 /// Returns the names for production among the environments that a whole cluster hosts, or that its gate maps a
@@ -73,14 +73,20 @@ pub(crate) fn names_only_other_environments(environments: &BTreeSet<String>) -> 
     !environments.is_empty() && !environments.iter().any(|name| means_production(name))
 }
 
-/// Returns what forms and the import let a new environment count as: `production` for `prod-eu` and `prod2`.
+/// Returns what a new environment counts as by default: `production` for `prod-eu` and `prod2`.
 pub fn preset_counts_as(name: &str) -> Option<String> {
-    (means_production(name) && !names::same(name, PRODUCTION)).then(|| PRODUCTION.to_owned())
+    (means_production(name) && !names::same(name, PRODUCTION) && !is_preview(name)).then(|| PRODUCTION.to_owned())
 }
 
-/// Returns what the form lets a new cluster count as: `production` for `prod-us`.
+/// Returns what a new cluster counts as by default: `production` for `prod-us`.
 pub fn preset_cluster_environment(slug: &str, name: &str) -> Option<String> {
-    (means_production(slug) || means_production(name)).then(|| PRODUCTION.to_owned())
+    [slug, name].iter().any(|name| means_production(name) && !is_preview(name)).then(|| PRODUCTION.to_owned())
+}
+
+/// Whether a name is like `preview-12`, `pr-345` or `review/login`.
+pub fn is_preview(name: &str) -> bool {
+    let key = names::key(name);
+    key.split(|letter: char| !letter.is_alphabetic()).any(|word| matches!(word, "preview" | "review" | "pr" | "mr"))
 }
 
 impl Resources {
@@ -107,7 +113,7 @@ mod tests {
 
     #[test]
     fn only_other_names_for_production_are_preset() {
-        let names = ["prod-eu", "prod2", "live", "Production", "pre-prod1", "products"];
+        let names = ["prod-eu", "prod2", "live", "Production", "pre-prod1", "pr-7-live-search"];
         assert_eq!(names.map(|name| preset_counts_as(name).is_some()), [true, true, true, false, false, false]);
     }
 

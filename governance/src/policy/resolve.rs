@@ -29,6 +29,9 @@ pub struct PolicyMatch {
     pub bindings: Vec<Binding>,
     /// `Enforce` if any of the bindings enforces the policy.
     pub mode: Mode,
+    /// Whether the policy applies only because the request would lift it. The snapshot then lacks its conditions.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_guard: bool,
 }
 
 impl PolicyMatch {
@@ -91,12 +94,24 @@ pub struct ResolveInput<'a> {
     pub assessment: Assessment,
     /// The time in which a planned request can start.
     pub start_period: Option<Period>,
+    /// Whether a cluster's gate has seen the change, so that the targets are those of its namespaces.
+    pub is_at_gate: bool,
+    /// The guards that a change of policies lifts. `None` stands for a change of every policy at the targets.
+    pub guards: Option<&'a BTreeSet<TemplateId>>,
 }
 
 impl<'a> ResolveInput<'a> {
     /// Describes a request without a payload or a planned start.
     pub const fn new(actions: &'a [Action], targets: &'a [Target], at: Timestamp) -> Self {
-        Self { actions, targets, at, assessment: Assessment::NO_PAYLOAD, start_period: None }
+        Self {
+            actions,
+            targets,
+            at,
+            assessment: Assessment::NO_PAYLOAD,
+            start_period: None,
+            is_at_gate: false,
+            guards: None,
+        }
     }
 }
 
@@ -138,19 +153,33 @@ impl<'a> Resolver<'a> {
         }
 
         let assessment = self.input.assessment.for_action(action);
+        let guards = self.find_guards(action);
         for policy in self.set.by_name() {
-            let (matched, finding) = self.check_policy(policy, &targets, assessment, at);
+            let (mut matched, mut finding) = self.check_policy(policy, &targets, assessment, at);
+            if guards.contains(&policy.id) && !matched.as_ref().is_some_and(PolicyMatch::enforced) {
+                matched = Some(self.set.match_as_guard(policy));
+                let why = Finding::new(Rule::Protects, true, t!(evaluation.guards_itself));
+                finding = policy_finding(policy, true).because([why]);
+            }
             resolution.matched.extend(matched);
             resolution.findings.push(finding);
         }
         resolution
     }
 
+    fn find_guards(&self, action: Action) -> BTreeSet<TemplateId> {
+        match self.input.guards {
+            Some(guards) if action == Action::EnvironmentPolicyUpdate => guards.clone(),
+            _ => self.input.targets.iter().flat_map(|one| self.set.guards_at(action, one, self.resources)).collect(),
+        }
+    }
+
     /// Also has the targets that the action implies, as deleting a project deletes its environments.
     fn describe_targets(&self, action: Action) -> Vec<TargetContext<'a>> {
         let resources = self.resources;
         let named = self.input.targets.iter().map(|target| (action, *target));
-        let implied = self.input.targets.iter().flat_map(|target| self.set.implied_by(action, target, resources));
+        let imply = |target| self.set.implied_by(action, target, self.input.is_at_gate, resources);
+        let implied = self.input.targets.iter().flat_map(imply);
         let describe = |(action, target): (Action, Target)| TargetContext {
             action,
             noun: target_noun(&target),
@@ -188,6 +217,7 @@ impl<'a> Resolver<'a> {
             policy: policy.clone(),
             bindings: bindings.into_values().cloned().collect(),
             mode,
+            is_guard: false,
         });
 
         let explained = first_match.unwrap_or(&targets[0]);

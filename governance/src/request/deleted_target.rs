@@ -52,6 +52,7 @@ fn named_places(change: &Change, facts: &Facts) -> Vec<Place> {
         Change::Bind { .. } | Change::SetMode { .. } | Change::Unbind { .. } => change.affected_places(facts),
         Change::SaveSchedule { next } => next.bindings.iter().map(|binding| binding.place).collect(),
         Change::SetGate { cluster, .. } => vec![Place::Cluster(*cluster)],
+        Change::Resource(change) => vec![change.place()],
         Change::Create { .. }
         | Change::Save { .. }
         | Change::Archive { .. }

@@ -31,7 +31,7 @@ impl Request {
         self.origin().needs_grant(self.action)
     }
 
-    fn origin(&self) -> Origin {
+    pub(super) fn origin(&self) -> Origin {
         if self.admission.is_none() || self.is_access() { Origin::Caller } else { Origin::ClusterGate }
     }
 

@@ -24,6 +24,7 @@ mod deleted_target;
 mod empty_names;
 mod expire;
 mod grants;
+mod impossible_change;
 mod let_through;
 mod nudge;
 mod open;
@@ -71,7 +72,7 @@ use crate::Timestamp;
 use crate::evaluation::evaluate::eligible_approvals;
 use crate::evaluation::{ApproverSuggestion, PolicyVerdict, suggest_approvers};
 use crate::facts::Facts;
-use crate::gate::Gate;
+use crate::gate::{Gate, Origin};
 use crate::ids::{BreakGlassSessionId, ClusterId, MemberId, RequestId, TokenId};
 use crate::organization::action::{Action, Definition};
 use crate::organization::actor::Actor;
@@ -283,7 +284,7 @@ impl Request {
     }
 
     /// Returns the targets to match policies against: `touches`, or `target` if that is empty.
-    fn targets(&self) -> Vec<Target> {
+    pub(crate) fn targets(&self) -> Vec<Target> {
         targets(self.target, &self.touches)
     }
 
@@ -299,12 +300,17 @@ impl Request {
 
     /// Returns the current policies that would apply to the request at `at`, or at any time of `start_period`.
     fn current_policies(&self, facts: &Facts, at: Timestamp, start_period: Option<Period>) -> Vec<PolicyMatch> {
+        // A change never loses a guard, even if a newer version no longer protects changes by its actions.
+        let is_guard = |matched: &&PolicyMatch| matched.is_guard || facts.policies.guards.contains(&matched.policy.id);
+        let guards = self.enforced().filter(is_guard).map(|matched| matched.policy.id).collect();
         let input = ResolveInput {
             actions: &self.actions(),
             targets: &self.targets(),
             at,
             assessment: self.assessment,
             start_period,
+            is_at_gate: self.origin() == Origin::ClusterGate,
+            guards: Some(&guards),
         };
         facts.policies.resolve(&input, &facts.resources, facts.settings.timezone).matched
     }

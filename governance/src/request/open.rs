@@ -19,7 +19,7 @@ use crate::evaluation::ApproverPool;
 use crate::event::{Actor, EventDetail, PolicyRef, TriggerRef};
 use crate::facts::Facts;
 use crate::gate::{self, Gate, GateDecision, JobStarter, Origin, Proposed};
-use crate::ids::{BreakGlassSessionId, MemberId, RequestId, TokenId};
+use crate::ids::{BreakGlassSessionId, MemberId, RequestId, TemplateId, TokenId};
 use crate::organization::action::Action;
 use crate::organization::resources::Target;
 use crate::payloads::danger::Assessment;
@@ -77,6 +77,8 @@ pub struct RequestInput {
     pub target: Target,
     /// All targets that the request affects, if it affects more than `target`.
     pub touches: BTreeSet<Target>,
+    /// See [`crate::policy::ResolveInput::guards`].
+    pub guards: Option<BTreeSet<TemplateId>>,
     /// See [`Request::requester`].
     pub requester: MemberId,
     pub token: Option<TokenId>,
@@ -108,6 +110,7 @@ impl RequestInput {
             action,
             target,
             touches: BTreeSet::new(),
+            guards: None,
             requester,
             token: None,
             opened_by: None,
@@ -212,7 +215,7 @@ impl RequestInput {
             reason: Some(&self.reason),
             options: &self.options,
         };
-        let mut decision = proposed.decide_with(origin, facts, now);
+        let mut decision = proposed.decide_with(origin, self.guards.as_ref(), facts, now);
 
         // In an incident, a pipeline can ask despite a freeze, so that a break-glass session can then approve it by hand.
         if self.awaited_session.is_some() {

@@ -172,6 +172,9 @@ impl Request {
         now: Timestamp,
     ) -> PromotionStep {
         let without_run = |says| PromotionStep::new(environment, says, None);
+        if self.target.project.is_none() {
+            return without_run(t!(timing.step_no_project, environment));
+        }
         let Some(id) = id else { return without_run(t!(timing.step_no_environment, environment)) };
         let Some(history) = &self.history else { return without_run(t!(timing.step_unknown, environment)) };
         let Some(run) = history.runs.get(&id).copied() else {

@@ -13,7 +13,7 @@ use crate::organization::people::Permission;
 use crate::policy::PolicyMatch;
 use crate::refusal::{Refusal, Violation};
 
-/// What re-evaluating a request would do.
+/// The result that re-evaluating a request would have.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ReevaluationPreview {
     /// The reasons why it would be refused. If there are any, the other fields are empty.
@@ -79,6 +79,7 @@ impl Request {
 
     /// Tries [`Self::reevaluate`] on a copy. Returns `None` if the member has nothing to re-evaluate here.
     pub fn preview_reevaluation(&self, facts: &Facts, member: MemberId, now: Timestamp) -> Option<ReevaluationPreview> {
+        self.matched.iter().find_map(|matched| self.newer_version(matched.policy.id, facts))?;
         let after = match self.clone().reevaluate(facts, Actor::member(member), now) {
             Ok(outcome) => outcome.request,
             Err(Refusal::Violations(violations)) => {

@@ -202,8 +202,8 @@ pub struct EnvironmentBody {
     /// All of the environment's labels, such as `{"tier": "critical"}`. Leave out to keep them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub labels: Option<BTreeMap<String, String>>,
-    /// A second name that conditions, schedules and filters match, such as `production`. Leave out to keep it, and send
-    /// `null` for none.
+    /// A second name that conditions, schedules and filters match, such as `production`, or `null` for none. Leave
+    /// out to keep it. A new environment that is named like `prod-eu` then counts as `production`, unless it's a preview.
     #[serde(deserialize_with = "null_as_empty", skip_serializing_if = "Option::is_none")]
     pub counts_as: Option<String>,
 }
@@ -233,8 +233,9 @@ pub struct ClusterView {
 pub struct ClusterBody {
     pub slug: String,
     pub name: String,
-    /// The environment name that policy conditions use, or `null` for none. Leaving it out also means none, but is
-    /// refused if a policy would then no longer apply to the cluster.
+    /// The environment name that policy conditions use, or `null` for none. Leaving it out means `production`
+    /// for a cluster that is named like `prod-us`, if it's new or has that value. Otherwise it means none, but is refused if
+    /// a policy would then no longer apply to the cluster.
     #[serde(deserialize_with = "null_as_empty", skip_serializing_if = "Option::is_none")]
     pub environment: Option<String>,
     /// Other names that pipelines can use, such as `me@prod.eu-west-1.eksctl.io`. Leave out to keep them.

@@ -14,7 +14,6 @@ pub mod directory;
 pub mod editor;
 pub mod events;
 pub mod executors;
-pub mod grants;
 pub mod insights;
 pub mod live;
 pub mod notifications;

@@ -31,6 +31,9 @@ pub struct ProjectImport {
     /// Sentences about ignored columns, and about new projects without a production environment, a team, two approvers
     /// or a pipeline.
     pub warnings: Vec<String>,
+    /// The restricted projects that the page offers to move to the list's team: "api to Payments".
+    #[serde(skip)]
+    pub moves: Vec<String>,
 }
 
 /// A project that an import creates or adds environments to.

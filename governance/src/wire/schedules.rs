@@ -2,12 +2,12 @@
 
 use super::Ref;
 use crate::Timestamp;
-use crate::authoring::changes::schedules::differences;
 use crate::authoring::policy_file::BindingEntry;
 use crate::facts::Facts;
 use crate::ids::{RequestId, ScheduleId};
 use crate::organization::resources::{BoundSchedule, Environment, Place, Resources, Target};
 use crate::policy::describe::FieldChange;
+use crate::policy::schedule_versions::differences;
 use crate::policy::{Mode, Scope};
 use crate::request::{Request, StateName};
 use crate::support::fields::FieldErrors;

@@ -40,6 +40,6 @@ cases:
   - name: one of several values is enough, and a value is taken as it is written
     request: { requester: ana, action: release.deploy, target: { project: shop, environment: live }, at: 2026-01-05T12:00:00Z }
     expect: { gate: pending, policies: [critical, version] }
-  - name: a cluster has its own labels
+  - name: a cluster has its own labels, and the policies of its environments
     request: { requester: ana, action: cluster.restart, target: { cluster: eu-1 }, at: 2026-01-05T12:00:00Z }
-    expect: { policies: [critical] }
+    expect: { policies: [critical, payments] }

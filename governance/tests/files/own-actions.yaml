@@ -40,7 +40,7 @@ cases:
   expect: { gate: pending, state: approved, policies: [infrastructure], eligible: [ana] }
 - name: a policy can leave an own action out
   request: { requester: bo, action: terraform.apply, target: { cluster: eu-1 }, at: 2026-01-05T12:00:00Z }
-  expect: { gate: allowed, policies: [] }
+  expect: { gate: pending, policies: [infrastructure] }
 - name: a policy for every action protects own ones, too
   request: { requester: bo, action: feature_flag.change, target: { project: api, environment: production }, at: 2026-01-05T12:00:00Z }
   expect: { gate: pending, policies: [everything else] }

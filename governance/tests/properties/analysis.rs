@@ -104,8 +104,13 @@ fn applies_to_cell(template: &Template, places: &BTreeSet<Place>, cell: &Cell, f
         && template.conditions.matches_time(cell.at, facts.settings.timezone)
 }
 
-/// Returns what deleting a project also does: it acts on each environment, and ends the enforced bindings there.
+/// Returns what an action on a cluster or the deletion of a project also does: it acts on each environment. The
+/// deletion also ends the enforced bindings there.
 fn implied_cells(cell: &Cell, facts: &Facts) -> Vec<Cell> {
+    let hosted = super::oracle::hosted_targets(facts, cell.action, &cell.target);
+    if !hosted.is_empty() {
+        return hosted.into_iter().map(|target| Cell { target, ..*cell }).collect();
+    }
     if cell.action != Action::ProjectDelete || cell.target.environment.is_some() {
         return Vec::new();
     }

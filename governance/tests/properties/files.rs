@@ -33,7 +33,7 @@ fn any_organization() -> impl Strategy<Value = Facts> {
             actions.all().map(|definition| definition.action).find(|action| matches!(action, Action::Custom(_)));
         let resources = world.facts.resources.clone().with_actions(actions);
         let mut facts = Facts { roster: with_all_members(&world.facts.roster), resources, ..world.facts };
-        let PolicySet { policies, bindings } = &mut *facts.policies;
+        let PolicySet { policies, bindings, .. } = &mut *facts.policies;
         for policy in policies {
             for actions in [&mut policy.template.actions, &mut policy.template.except_actions] {
                 if let Some(own) = named.filter(|_| actions.remove(&Action::ManifestApply)) {

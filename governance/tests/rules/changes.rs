@@ -248,13 +248,24 @@ fn request_that_left_out_an_empty_cluster_covers_it_unless_it_has_a_further_guar
 
     touches.retain(|target| target.environment.is_some());
     let (action, target) = (governance::Action::EnvironmentPolicyUpdate, Target::enclosing(&touches));
-    let request =
-        Request { action, target, touches, ..Request::open(request_input(), &facts, noon()).unwrap().request };
-    assert_eq!(set.target_beyond(&request, &facts), None);
+    let request = Request::open(
+        governance::request::RequestInput {
+            requester: governance::samples::DI,
+            action,
+            target,
+            touches,
+            ..request_input()
+        },
+        &facts,
+        noon(),
+    )
+    .unwrap()
+    .request;
+    assert_eq!(set.obstacle(&request, &facts), None);
     let mut guard = policy(9, "Guard", Scope::Cluster, approvals(1));
     guard.template.actions = [action].into();
     bind(&mut facts, 9, &guard, Place::Cluster(EU_1), Mode::Enforce);
-    assert_eq!(set.target_beyond(&request, &facts), Some(cluster));
+    assert_eq!(set.obstacle(&request, &facts).unwrap(), "it now also needs the approvals of Guard");
 }
 
 #[test]
@@ -308,10 +319,15 @@ fn rename_or_move_reports_the_policies_a_protected_environment_would_lose() {
 fn protected_policy_with_hours_but_no_zone_depends_on_the_org_time_zone() {
     let hours = |gate: &mut Policy| gate.template.conditions.hours = governance::policy::Hours::new(18, 9).ok();
     let facts = org_facts([custom_policy(1, hours)]);
-    assert_eq!(facts.policies.using_organization_zone(&facts.resources), ["Gate"]);
+    let needs_request = |facts: &Facts| {
+        let (base, zone) = (facts.settings.timezone, governance::timing::zone::Tz::Asia__Tokyo);
+        let set = ChangeSet::from(Change::Resource(governance::policy::ResourceChange::SetTimeZone { base, zone }));
+        set.needs_request(&set.affected_targets(facts), facts)
+    };
+    assert!(needs_request(&facts));
     let own = org_facts([custom_policy(1, |gate| {
         hours(gate);
         gate.template.conditions.timezone = Some(governance::timing::zone::Tz::UTC);
     })]);
-    assert!(own.policies.using_organization_zone(&own.resources).is_empty());
+    assert!(!needs_request(&own));
 }

@@ -158,7 +158,8 @@ fn weekdays_are_full_names_or_three_letters_in_any_case() {
 fn count_production_matches(resources: &Resources, target: Target) -> usize {
     let mut policy = policy_needing(1);
     policy.template.conditions.environments = BTreeSet::from(["Production".to_owned()]);
-    let set = PolicySet { bindings: vec![binding(1, &policy, Place::Organization)], policies: vec![policy] };
+    let bindings = vec![binding(1, &policy, Place::Organization)];
+    let set = PolicySet::new(vec![policy], bindings);
     let when = timestamp("2026-01-07T12:00:00Z");
     set.resolve(&ResolveInput::new(&[Action::ManifestApply], &[target], when), resources, Tz::UTC).matched.len()
 }
@@ -166,16 +167,20 @@ fn count_production_matches(resources: &Resources, target: Target) -> usize {
 #[test]
 fn target_without_an_environment_matches_by_its_clusters_environment_name() {
     let cluster = Target { cluster: Some(EU_1), ..Target::ORGANIZATION };
-    assert_eq!(count_production_matches(&resources_with_cluster_environment(Some("production")), cluster), 1);
-    assert_eq!(count_production_matches(&resources_with_cluster_environment(Some("PRODUCTION")), cluster), 1);
-    assert_eq!(count_production_matches(&resources_with_cluster_environment(Some("staging")), cluster), 0);
-    assert_eq!(count_production_matches(&resources_with_cluster_environment(None), cluster), 0);
+    for (name, matches) in [(Some("production"), 1), (Some("PRODUCTION"), 1), (Some("staging"), 0), (None, 0)] {
+        let resources = resources_with_cluster_environment(name);
+        assert_eq!(count_production_matches(&resources, cluster), 1, "it hosts production");
+        let empty = Resources::new([], [], resources.clusters().cloned());
+        assert_eq!(count_production_matches(&empty, cluster), matches, "{name:?}");
+    }
 }
 
 #[test]
 fn target_environment_takes_precedence_over_its_clusters_environment_name() {
     let staging = Target { project: Some(API), environment: Some(STAGING), cluster: Some(EU_1) };
-    assert_eq!(count_production_matches(&resources_with_cluster_environment(Some("production")), staging), 0);
+    let all = resources_with_cluster_environment(Some("production"));
+    let hosted = governance::Environment { cluster: Some(EU_1), ..all.environment(STAGING).unwrap().clone() };
+    assert_eq!(count_production_matches(&all.with_environment(hosted), staging), 0);
     assert_eq!(count_production_matches(&resources_with_cluster_environment(Some("staging")), TO_PRODUCTION), 1);
 }
 

@@ -136,7 +136,8 @@ fn changing_target_kinds_cannot_escape_a_protected_policy() {
     let alone = facts_with([(policy_for_action(custom_action("own").definition.action), Place::Organization)]);
     let cases: [(&Facts, &[&str], &[&str], bool); 8] = [
         (&at_production, &["environment"], &["environment", "project"], false),
-        (&at_production, &["environment"], &["cluster"], false),
+        // The cluster has the policies of production, which it hosts.
+        (&at_production, &["environment"], &["cluster"], true),
         (&at_production, &["environment"], &["organization"], false),
         (&at_production, &["environment", "project"], &["environment"], true),
         (&at_project, &["environment"], &["environment", "project"], true),

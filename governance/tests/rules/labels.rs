@@ -198,6 +198,7 @@ fn replay_and_lockout_consider_only_resources_with_the_labels() {
         action: request.action,
         target: request.target,
         touches: request.touches.clone(),
+        is_at_gate: false,
         requester: request.requester,
         opened_at: request.opened_at,
         gated: false,

@@ -47,6 +47,7 @@ fn exported_file_uses_names_and_a_stable_order_and_omits_defaults() {
 policies:
 - name: Cluster Care
   scope: cluster
+  exceptActions: []
   quorum:
     minApprovals: 1
 - name: Production Deploy Gate

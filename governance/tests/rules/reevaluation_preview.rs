@@ -1,4 +1,4 @@
-//! What a request's page says before someone re-evaluates it.
+//! The preview of a re-evaluation.
 
 use crate::rules::fixtures::{open_request, org_facts, policy_needing};
 use governance::ids::MemberId;

@@ -21,6 +21,7 @@ fn past_request(facts: &Facts, policy: &Policy) -> PastRequest {
         action: request.action,
         target: request.target,
         touches: request.touches.clone(),
+        is_at_gate: false,
         requester: request.requester,
         opened_at: request.opened_at,
         gated: request.enforced().next().is_some(),

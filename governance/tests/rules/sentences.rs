@@ -38,6 +38,7 @@ fn policy_renders_as_one_sentence() {
             weekdays: to_strings(&["mon", "tue", "wed", "thu", "fri"]),
             start_hour: Some(18),
             end_hour: Some(9),
+            time_match: Some("all".into()),
             timezone: Some("Europe/Istanbul".into()),
             ..ConditionsBody::default()
         },
@@ -110,7 +111,7 @@ fn weekdays_and_hours_are_rendered_in_everyday_words() {
             weekdays: to_strings(weekdays),
             start_hour: hours.map(|hours| hours.0),
             end_hour: hours.map(|hours| hours.1),
-            time_match: any.then(|| "any".to_owned()),
+            time_match: Some(if any { "any" } else { "all" }.to_owned()),
             ..ConditionsBody::default()
         });
         sentence.strip_prefix("Deployments need 1 approval, ").unwrap().split("; ").next().unwrap().to_owned()

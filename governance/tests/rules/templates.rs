@@ -238,7 +238,8 @@ fn template_round_trips_through_the_editor_body() {
 fn except_actions_is_valid_only_without_an_action_list() {
     let check = |actions: &[&str], except: &[&str]| {
         let [actions, except_actions] = [actions, except].map(|keys| keys.iter().map(|key| (*key).into()).collect());
-        PolicyBody { actions, except_actions, ..production_gate_body() }.check_for_save(&roster(), &Actions::default())
+        PolicyBody { actions, except_actions: Some(except_actions), ..production_gate_body() }
+            .check_for_save(&roster(), &Actions::default())
     };
     let template = check(&[], &["break_glass.initiate", "Environment.Policy_Update"]).unwrap();
     let left_out: Vec<_> = Action::BUILT_IN.into_iter().filter(|action| !template.protects(*action)).collect();
@@ -265,7 +266,7 @@ fn template_without_exceptions_omits_the_field_and_protects_all_actions() {
     let read: Template = serde_json::from_value(stored).unwrap();
     assert!(Action::BUILT_IN.into_iter().all(|action| read.protects(action)));
     let body = serde_json::to_value(PolicyBody::from_template(&read, &roster())).unwrap();
-    assert_eq!(body.get("exceptActions"), None);
+    assert_eq!(body["exceptActions"], serde_json::json!([]), "left out, it would mean the default");
 }
 
 #[test]

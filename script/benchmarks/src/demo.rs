@@ -129,7 +129,6 @@ async fn set_up_environments(client: &mut Client, admin: &Caller, approvers: [&C
     let bindings = json_of(&client.get("/api/v1/policy-bindings?limit=200", Some(admin)).await?)?;
     let off_hours = binding(&bindings, "Off-Hours Change Gate")?["id"].as_str().unwrap_or_default();
     let unbound = client.delete(&format!("/api/v1/policy-bindings/{off_hours}?reason=Measuring"), Some(admin)).await?;
-    // In the demo of 0.1.0, unbinding needs approval.
     if let Some(request) = json_of(&unbound).ok().filter(|answer| answer["outcome"] == "pending") {
         let path = format!("/api/v1/requests/{}/reviews", request["request"].as_str().unwrap_or_default());
         for approver in approvers {

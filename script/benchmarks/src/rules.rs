@@ -227,7 +227,7 @@ fn policies() -> PolicySet {
         binding(6, &command, Place::Cluster(id("us-1").into())),
         Binding { mode: Mode::Observe, ..binding(7, &trial, Place::Project(id("data-pipeline").into())) },
     ];
-    PolicySet { policies: vec![off_hours, deploy, release, command, trial], bindings }
+    PolicySet::new(vec![off_hours, deploy, release, command, trial], bindings)
 }
 
 // ---- Cedar and Rego

@@ -26,7 +26,7 @@ pub async fn create_and_bind(world: &mut SeedContext) -> Result<(), Error> {
     let terraform = ready_made().into_iter().filter(|definition| definition.action.key() == "terraform.apply");
     let actions = Some(terraform.map(|definition| ActionBody::from(&definition)).collect());
     let file = PolicyFile { actions, policies, bindings: binding_entries(), schedules: Some(vec![weekend_freeze()]) };
-    let options = ApplyOptions { reason: CHANGE_REASON.to_owned(), ..ApplyOptions::default() };
+    let options = ApplyOptions { reason: CHANGE_REASON.into(), ..ApplyOptions::default() };
     world.clock.advance(TimeDelta::minutes(3));
     files::apply(&world.system, &olivia, &file, &options, None).await.map(drop)
 }

@@ -2,9 +2,9 @@
 
 use chrono::TimeDelta;
 use governance::ids::{EnvironmentId, ProjectId};
+use governance::organization::access_body::{AccessBody, GrantBody};
 use governance::organization::grants::AccessMode;
 use governance::wire::directory::{ClusterBody, EnvironmentBody, ProjectBody};
-use governance::wire::grants::{AccessBody, GrantBody};
 use service::directory::{clusters, environments, projects};
 use service::{Error, resource_access};
 
@@ -52,7 +52,8 @@ pub async fn create(world: &mut SeedContext) -> Result<(), Error> {
         if slug == PRIVATE_PROJECT {
             let grants = vec![GrantBody::for_team("platform"), GrantBody::for_team("SRE").read_only()];
             let access = AccessBody { mode: AccessMode::Private, grants };
-            resource_access::set(&world.system, &marcus, ProjectId(project.id).into(), &access, None).await?;
+            resource_access::set(&world.system, &marcus, ProjectId(project.id).into(), &access, &Default::default())
+                .await?;
         }
     }
     Ok(())

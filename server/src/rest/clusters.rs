@@ -5,16 +5,17 @@ use axum::http::StatusCode;
 use axum::response::Response;
 use governance::wire::Page;
 use governance::wire::directory::{ClusterBody, ClusterView};
+use governance::wire::policies::ChangeOutcome;
 use service::System;
-use service::directory::Consent;
 use service::directory::clusters;
 use service::directory::slugs;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::common::{Paging, created};
+use super::common::{Paging, created, saved_response};
 use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Query};
 use super::problem::Problem;
+use super::reason::ReasonQuery;
 use crate::state::AppState;
 
 pub(super) fn routes() -> OpenApiRouter<AppState> {
@@ -65,17 +66,19 @@ async fn show(
 /// Change a cluster
 ///
 /// Needs `resources.manage`. If policies are bound to the cluster, changing its `environment` or `labels` also needs
-/// `policies.manage`.
-#[utoipa::path(put, path = "/clusters/{id}", tag = "Clusters",
-    responses((status = 200, description = "The changed cluster", body = ClusterView)))]
+/// `policies.manage`. A change that takes a target out of an enforced policy needs that policy's approvals.
+#[utoipa::path(put, path = "/clusters/{id}", tag = "Clusters", params(ReasonQuery), responses(
+    (status = 200, description = "The changed cluster", body = ClusterView),
+    (status = 202, description = "A request for this is waiting for approval", body = ChangeOutcome)))]
 async fn update(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(name): Id<String>,
+    Query(query): Query<ReasonQuery>,
     Json(body): Json<ClusterBody>,
-) -> Result<Json<ClusterView>, Problem> {
+) -> Result<Response, Problem> {
     let id = slugs::cluster_id(&system, &caller, &name).await?;
-    Ok(Json(clusters::update(&system, &caller, id, body, Consent::Implied).await?))
+    Ok(saved_response(clusters::update(&system, &caller, id, body, &(&query.reason).into()).await?))
 }
 
 /// Delete a cluster

@@ -7,6 +7,7 @@ use governance::payloads::payload::Digest;
 use governance::wire::Page;
 use governance::wire::policies::ChangeOutcome;
 use serde::{Deserialize, Serialize};
+use service::directory::Saved;
 use service::page::{MAX_PAGE_SIZE, PageRequest};
 use std::str::FromStr;
 use utoipa::IntoParams;
@@ -25,16 +26,20 @@ pub fn created(path: &str, body: impl Serialize) -> Response {
 /// Builds the response to a change that can require approval: 200 if it took effect, or 202 with the `Location` of the
 /// pending request.
 pub fn outcome_response(outcome: ChangeOutcome) -> Response {
-    outcome_response_with(&outcome, &outcome)
-}
-
-pub(super) fn outcome_response_with(outcome: &ChangeOutcome, body: impl Serialize) -> Response {
     match outcome {
-        ChangeOutcome::Done { .. } => Json(body).into_response(),
+        ChangeOutcome::Done { .. } => Json(outcome).into_response(),
         ChangeOutcome::Pending { request, .. } => {
             let location = format!("{BASE_PATH}/requests/{request}");
-            (StatusCode::ACCEPTED, [(header::LOCATION, location)], Json(body)).into_response()
+            (StatusCode::ACCEPTED, [(header::LOCATION, location)], Json(outcome)).into_response()
         }
+    }
+}
+
+/// Like [`outcome_response`], but a change that took effect answers with the changed resource.
+pub(super) fn saved_response(Saved { view, outcome }: Saved<impl Serialize>) -> Response {
+    match outcome {
+        ChangeOutcome::Done { .. } => Json(view).into_response(),
+        ChangeOutcome::Pending { .. } => outcome_response(outcome),
     }
 }
 

@@ -2,14 +2,14 @@
 
 use axum::extract::State;
 use axum::http::StatusCode;
-use axum::response::Response;
+use axum::response::{IntoResponse, Response};
 use governance::ids::EnvironmentId;
 use governance::wire::Page;
 use governance::wire::directory::EnvironmentBody;
 use governance::wire::directory::EnvironmentView;
 use governance::wire::policies::ChangeOutcome;
 use service::System;
-use service::directory::{Consent, environments};
+use service::directory::environments;
 use service::requests::gated;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -70,31 +70,37 @@ async fn show(
 /// Change an environment
 ///
 /// Needs `resources.manage`. If policies apply to the environment, changing its name, cluster, labels or `countsAs`
-/// also needs `policies.manage`.
-#[utoipa::path(put, path = "/environments/{id}", tag = "Environments",
-    responses((status = 200, description = "The changed environment", body = EnvironmentView)))]
+/// also needs `policies.manage`. A change that takes a target out of an enforced policy needs that policy's approvals.
+#[utoipa::path(put, path = "/environments/{id}", tag = "Environments", params(ReasonQuery), responses(
+    (status = 200, description = "The changed environment", body = EnvironmentView),
+    (status = 202, description = "A request for this is waiting for approval", body = ChangeOutcome)))]
 async fn update(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<EnvironmentId>,
+    Query(query): Query<ReasonQuery>,
     Json(body): Json<EnvironmentBody>,
-) -> Result<Json<EnvironmentView>, Problem> {
-    Ok(Json(environments::update(&system, &caller, id, body, Consent::Implied).await?))
+) -> Result<Response, Problem> {
+    Ok(common::saved_response(environments::update(&system, &caller, id, body, &(&query.reason).into()).await?))
 }
 
 /// Delete an environment
 ///
 /// Unfreeze the environment first. Needs `resources.manage`, and `policies.manage` if policies apply to the
-/// environment.
-#[utoipa::path(delete, path = "/environments/{id}", tag = "Environments",
-    responses((status = 204, description = "Deleted")))]
+/// environment. If its cluster thereby leaves an enforced policy, that policy's approvals are needed, except for a preview.
+#[utoipa::path(delete, path = "/environments/{id}", tag = "Environments", params(ReasonQuery), responses(
+    (status = 204, description = "Deleted"),
+    (status = 202, description = "A request for this is waiting for approval", body = ChangeOutcome)))]
 async fn delete(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<EnvironmentId>,
-) -> Result<StatusCode, Problem> {
-    environments::delete(&system, &caller, id).await?;
-    Ok(StatusCode::NO_CONTENT)
+    Query(query): Query<ReasonQuery>,
+) -> Result<Response, Problem> {
+    Ok(match environments::delete(&system, &caller, id, &query.reason).await? {
+        ChangeOutcome::Done { .. } => StatusCode::NO_CONTENT.into_response(),
+        pending @ ChangeOutcome::Pending { .. } => common::outcome_response(pending),
+    })
 }
 
 /// Freeze an environment

@@ -32,7 +32,6 @@ mod org_roles;
 mod organization;
 mod policies;
 mod policy_set;
-mod policy_warnings;
 pub mod problem;
 mod projects;
 mod reason;

@@ -14,7 +14,6 @@ use utoipa_axum::routes;
 
 use super::common::{created, outcome_response, parse_pagination};
 use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Query};
-use super::policy_warnings::PolicyWarnings;
 use super::problem::Problem;
 use super::reason::ReasonQuery;
 use crate::state::AppState;
@@ -69,7 +68,7 @@ async fn create(
 ) -> Result<Response, Problem> {
     let key = key.for_body("approval-policies", &body)?;
     let policy = policies::create(&system, &caller, &body, key.as_ref()).await?;
-    Ok(created(&format!("/approval-policies/{}", policy.id), PolicyWarnings::new([&body]).add_to(policy)))
+    Ok(created(&format!("/approval-policies/{}", policy.id), policy))
 }
 
 /// Show a policy
@@ -114,7 +113,7 @@ struct Versions {
 ///
 /// New requests use the new version, and open requests keep their current one. Send `baseVersion` to get 409 instead of
 /// overwriting a version that someone else saved in the meantime. Needs `policies.manage`, and `requests.open` if the
-/// policy is bound. If a policy requires approval for this change, the change takes effect once it's approved.
+/// policy is bound. A change to the rules of an enforced policy takes effect once that policy's approvers have approved it.
 #[utoipa::path(post, path = "/approval-policies/{id}/versions", tag = "Approval policies", responses(
     (status = 201, description = "The policy in its new version", body = PolicyView),
     (status = 202, description = "A request for this is waiting for approval", body = ChangeOutcome)))]
@@ -125,18 +124,17 @@ async fn save(
     Json(body): Json<VersionBody>,
 ) -> Result<Response, Problem> {
     let saved = policies::save(&system, &caller, id, &body, None).await?;
-    let warnings = PolicyWarnings::new([&body.policy]);
     match saved.outcome {
-        Some(pending @ ChangeOutcome::Pending { .. }) => Ok(warnings.outcome_response(&pending)),
-        _ => Ok(created(&format!("/approval-policies/{id}"), warnings.add_to(saved.policy))),
+        Some(pending @ ChangeOutcome::Pending { .. }) => Ok(outcome_response(pending)),
+        _ => Ok(created(&format!("/approval-policies/{id}"), saved.policy)),
     }
 }
 
 /// Archive a policy
 ///
 /// Archiving also ends the policy's bindings, and you can't bind it again. The policy still applies to open requests.
-/// Needs `policies.manage`, and `requests.open` if the policy is bound. If a policy requires approval for this change,
-/// the change takes effect once it's approved.
+/// Needs `policies.manage`, and `requests.open` if the policy is bound. An enforced policy is archived once its
+/// approvers have approved that.
 #[utoipa::path(post, path = "/approval-policies/{id}/archival", tag = "Approval policies", params(ReasonQuery),
     responses(
         (status = 200, description = "Archived", body = ChangeOutcome),

@@ -9,13 +9,14 @@ use governance::policy::{Mode, PolicyBody};
 use governance::wire::policies::ChangeOutcome;
 use serde::{Deserialize, Serialize};
 use service::System;
+use service::policies::ChangeReason;
 use service::policies::files::{self, ApplyOptions};
 use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
+use super::common::outcome_response;
 use super::extract::{Authenticated, IdempotencyHeader, IdempotencyKey, Json, Query};
-use super::policy_warnings::PolicyWarnings;
 use super::problem::Problem;
 use crate::state::AppState;
 
@@ -42,6 +43,10 @@ struct ApplyQuery {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[param(value_type = Option<String>)]
     confirm: Option<Digest>,
+    /// With an API token: who started the job and counts as the requester. An email address, `github:NAME` or
+    /// `gitlab:NAME`.
+    #[serde(rename = "triggeredBy", default, skip_serializing_if = "Option::is_none")]
+    triggered_by: Option<String>,
 }
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -139,8 +144,8 @@ async fn apply(
     Json(file): Json<PolicyFile>,
 ) -> Result<Response, Problem> {
     let key = key.for_body("policy-set", &(&options, &file))?;
-    let ApplyQuery { prune, base, reason, confirm: confirmed } = options;
-    let options = ApplyOptions { prune, base, reason, confirmed };
+    let ApplyQuery { prune, base, reason, confirm: confirmed, triggered_by } = options;
+    let options = ApplyOptions { prune, base, reason: ChangeReason { reason, confirmed, triggered_by } };
     let outcome = files::apply(&system, &caller, &file, &options, key.as_ref()).await?;
-    Ok(PolicyWarnings::new(&file.policies).outcome_response(&outcome))
+    Ok(outcome_response(outcome))
 }

@@ -140,6 +140,12 @@ impl Installation {
 }
 
 /// Returns a policy that requires one approval from any reviewer.
+/// Approves the change that a call has left waiting.
+pub async fn approve_as(member: &Page, change: Value) {
+    let reviews = format!("/requests/{}/reviews", change["request"].as_str().unwrap());
+    assert_eq!(member.rest().post(&reviews, json!({ "verdict": "approve" })).await["state"], "succeeded");
+}
+
 pub fn one_approval() -> Value {
     json!({
         "name": "One approval",

@@ -93,13 +93,16 @@ async fn a_request_is_one_row_across_days_and_important_events_stay_in_view() {
     let bindings = json!(["api/production", "api/staging"].map(|path| json!({ "policy": name, "environment": path })));
     for bindings in [bindings, json!([])] {
         file["bindings"] = bindings;
-        acme.rest.put("/policy-set?prune=true", file.clone()).await;
+        let change = acme.rest.put("/policy-set?prune=true", file.clone()).await;
+        if change["outcome"] == "pending" {
+            super::acme::approve_as(&bo, change).await;
+        }
     }
     assert_eq!(acme.rest.get(&format!("/approval-policies/{policy}")).await["bindings"], json!([]));
 
     let owner = acme.owner().await;
     owner.open("/audit").await;
-    let row = owner.find("li[id^=change-]").containing("Bo approved");
+    let row = owner.find("li[id^=change-]").containing("Bo approved").containing("Deploy");
     assert_eq!((row.count(), row.find("li").count()), (1, 0));
     row.assert_shows("· Approved");
     row.assert_shows("requested it on 7 Jan 2026, 12:00 · Bo approved");
@@ -118,7 +121,7 @@ async fn a_request_is_one_row_across_days_and_important_events_stay_in_view() {
 async fn the_report_leads_with_its_exceptions_and_names_what_a_filter_leaves_out() {
     let acme = acme().await;
     acme.create_api_project().await;
-    acme.create("/environments", json!({ "project": "api", "name": "prod-us" })).await;
+    acme.create("/environments", json!({ "project": "api", "name": "prod-us", "countsAs": null })).await;
     for environment in ["staging", "production", "prod-us"] {
         let path = request_deployment(&acme, environment).await.replace("approvals", "requests");
         let digest = acme.rest.get(&path).await["payload"]["digest"].clone();

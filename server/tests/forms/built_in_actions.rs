@@ -17,7 +17,7 @@ fn guard_policy() -> Value {
 
 /// Covers its own removal and break-glass too, so it would lock out a lone owner.
 fn all_actions_policy() -> Value {
-    json!({ "name": "Everything", "scope": "organization", "quorum": { "minApprovals": 1 } })
+    json!({ "name": "Everything", "scope": "organization", "exceptActions": [], "quorum": { "minApprovals": 1 } })
 }
 
 fn deploy_policy() -> Value {

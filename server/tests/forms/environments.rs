@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::acme::{Installation, acme, merged, one_approval};
+use super::acme::{Installation, acme, approve_as, merged, one_approval};
 use crate::driver::{Page, Rest};
 
 /// One test, because creating the projects takes most of its time.
@@ -103,7 +103,7 @@ async fn freeze_all_of_production(owner: &Page, rest: &Rest) {
     owner.press("Save schedule").await;
     owner.assert_contains("every Friday 16:00 to Monday 08:00");
     owner.assert_contains("Next freeze: ");
-    assert_eq!(rest.get("/schedules").await["items"][0]["environments"], json!(["prod", "production"]));
+    assert_eq!(rest.get("/schedules").await["items"][0]["environments"], json!(["production"]));
 
     owner.follow("Edit").await;
     let targets = owner.group("In").find("label:has([type=checkbox])");
@@ -124,7 +124,7 @@ async fn start_break_glass_by_name(owner: &Page) {
 #[tokio::test]
 async fn environment_page_shows_a_closed_schedule_and_a_history_but_no_policy_that_cannot_match() {
     let acme = acme().await;
-    acme.join("Bo").await;
+    let bo = acme.join("Bo").await;
     let production = acme.create_api_project().await.production;
     let critical = json!({
         "name": "Critical only",
@@ -133,7 +133,7 @@ async fn environment_page_shows_a_closed_schedule_and_a_history_but_no_policy_th
     });
     acme.bind(merged(one_approval(), critical), json!({ "project": "api" })).await;
     let binding = acme.bind(one_approval(), json!({ "environment": "api/production" })).await.binding;
-    acme.rest.delete(&format!("/policy-bindings/{binding}")).await;
+    approve_as(&bo, acme.rest.delete(&format!("/policy-bindings/{binding}")).await).await;
     let window = json!({ "kind": "deny", "start": "2025-01-01T00:00", "end": "2027-06-01T08:00" });
     let schedule = json!({ "name": "Long freeze", "windows": [window] });
     acme.rest.post("/schedules", json!({ "schedule": schedule, "bindings": [{ "project": "api" }] })).await;

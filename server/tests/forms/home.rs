@@ -15,7 +15,7 @@ async fn shows_onboarding_steps_until_the_first_approval_and_lists_requests_that
     let steps = owner.card(ONBOARDING);
 
     owner.open("/").await;
-    steps.assert_contains("0 of 8 steps done");
+    steps.assert_contains("0 of 7 steps done");
     steps.link("Add project").assert_shown();
     owner.save_for_axe();
 
@@ -24,7 +24,7 @@ async fn shows_onboarding_steps_until_the_first_approval_and_lists_requests_that
     let request = open_request(&acme.rest, deployment()).await;
     let number = format!("#{}", request.number);
     owner.open("/").await;
-    steps.assert_contains("4 of 8 steps done");
+    steps.assert_contains("4 of 7 steps done");
     owner.card("My requests").assert_contains(&number);
 
     bo.open("/").await;

@@ -78,6 +78,7 @@ async fn preview_updates_as_the_form_changes() {
     owner.fill("From hour", "18");
     owner.fill("To hour", "9");
     owner.fill("Time zone", "America/New_York");
+    owner.group("Day and hours").check("Both");
     owner.press("Preview").await;
     assert_eq!(summary_row(&preview, "Protects"), "Deploy");
     assert_eq!(summary_row(&preview, "Bound to"), "Nothing yet");
@@ -350,37 +351,6 @@ async fn summary_warns_if_the_policy_can_never_apply() {
 }
 
 #[tokio::test]
-async fn weekend_nights_warn_until_days_or_hours_are_enough() {
-    const GAP: &str = "Tuesday 22:00 and Saturday 12:00 aren't covered.";
-    let acme = acme().await;
-    let conditions = json!({ "weekdays": ["saturday", "sunday"], "startHour": 18, "endHour": 9 });
-    let mut policy = json!({ "name": "Off-hours", "scope": "organization", "conditions": conditions });
-    let created = acme.rest.post("/approval-policies", policy.clone()).await;
-    let warning = &created["warnings"][0];
-    assert!(warning["says"].as_str().unwrap().contains(GAP), "{created}");
-    let path = format!("/approval-policies/{}", created["id"].as_str().unwrap());
-    for expected in [json!([warning]), json!(null)] {
-        let file = json!({ "policies": [policy], "bindings": [] });
-        assert_eq!(acme.rest.post("/policy-set/plan", file.clone()).await["warnings"], expected);
-        assert_eq!(acme.rest.put("/policy-set", file).await["warnings"], expected);
-        assert_eq!(
-            acme.rest.post(&format!("{path}/versions"), json!({ "policy": policy })).await["warnings"],
-            expected
-        );
-        policy["conditions"]["timeMatch"] = json!("all");
-    }
-
-    let owner = acme.owner().await;
-    owner.open(&format!("{path}/edit")).await;
-    owner.card("Conditions").assert_shows(GAP);
-    owner.save_for_axe();
-    owner.press("Switch to days or hours").await;
-    owner.card("Conditions").assert_lacks(GAP);
-    owner.press("Save new version").await;
-    assert_eq!(acme.rest.get(&path).await["policy"]["conditions"]["timeMatch"], "any");
-}
-
-#[tokio::test]
 async fn the_list_says_what_a_policy_needs_and_when() {
     let acme = acme().await;
     let owner = acme.owner().await;
@@ -399,7 +369,7 @@ async fn the_list_says_what_a_policy_needs_and_when() {
         ),
         (
             "Whole",
-            json!({ "conditions": { "environments": ["production"], "requireReason": true } }),
+            json!({ "exceptActions": [], "conditions": { "environments": ["production"], "requireReason": true } }),
             ["1 approval · a reason", "Every action · in production"],
         ),
     ] {

@@ -40,7 +40,7 @@ async fn approve(by: &Page, change: &Value) {
 #[tokio::test]
 async fn gap_closes_when_the_environment_counts_as_production() {
     let acme = acme().await;
-    acme.join("Bo").await;
+    let bo = acme.join("Bo").await;
     let path = create_shop(&acme, None).await;
     protect(&acme, &["release.deploy", "promotion.execute", "rollback.execute"]).await;
     let owner = acme.owner().await.main();
@@ -63,9 +63,9 @@ async fn gap_closes_when_the_environment_counts_as_production() {
     owner.fill("Counts as", "");
     owner.press("Save environment").await;
     assert_eq!(acme.rest.get(&path).await["countsAs"], "production", "the form asks first");
-    assert_eq!(acme.rest.put(&path, json!({ "name": "prod", "countsAs": null })).await.get("countsAs"), None);
+    super::acme::approve_as(&bo, acme.rest.put(&path, json!({ "name": "prod", "countsAs": null })).await).await;
     assert_eq!(deploy(&acme, "prod").await.1["state"], "approved");
-    let found = acme.rest.get("/requests?environment=production").await;
+    let found = acme.rest.get("/requests?environment=production&type=release").await;
     assert_eq!(found["items"][0]["id"], request["id"], "a request keeps the names of its time");
 }
 
@@ -75,13 +75,15 @@ async fn protected_environment_cannot_stop_counting_as_production_nor_come_back_
     acme.join("Bo").await;
     let path = create_shop(&acme, Some("production")).await;
     protect(&acme, &["release.deploy", "environment.policy_update"]).await;
-    assert_eq!(acme.rest.call(Method::PUT, &path, Some(json!({ "name": "prod", "countsAs": null }))).await.0, 409);
+    assert_eq!(acme.rest.call(Method::PUT, &path, Some(json!({ "name": "prod", "countsAs": null }))).await.0, 202);
 
     acme.rest.put(&path, json!({ "name": "blue" })).await;
     acme.rest.delete(&path).await;
     for name in ["prod", "blue"] {
-        let (status, problem) =
-            acme.rest.call(Method::POST, "/environments", Some(json!({ "project": "shop", "name": name }))).await;
+        let (status, problem) = acme
+            .rest
+            .call(Method::POST, "/environments", Some(json!({ "project": "shop", "name": name, "countsAs": null })))
+            .await;
         assert_eq!(status, 409);
         assert!(problem["detail"].as_str().unwrap().contains("count as production"), "{problem}");
     }
@@ -141,14 +143,13 @@ async fn unprotected_promotion_and_a_clusters_weakest_critical_action_are_gaps()
 }
 
 #[tokio::test]
-async fn checklist_ends_with_notifications_a_reviewer_and_protected_policies() {
+async fn checklist_ends_with_notifications_and_a_reviewer() {
     let acme = acme().await;
     create_shop(&acme, Some("production")).await;
     let owner = acme.owner().await.main();
     let done = owner.find(".step-done .step-title");
     owner.open("/").await;
     assert_eq!(done.texts(), ["Add a project"]);
-    owner.link("Require approval").assert_absent();
 
     acme.join_as("Bo", &["admin"], &[]).await;
     acme.rest
@@ -158,13 +159,7 @@ async fn checklist_ends_with_notifications_a_reviewer_and_protected_policies() {
         )
         .await;
     owner.reload().await;
-    owner.follow("Require approval").await;
-    owner.press("Create policy").await;
-    owner.open("/").await;
-    assert!(
-        done.texts()
-            .ends_with(&["Notify approvers", "Prepare for emergencies", "Protect the policies"].map(String::from))
-    );
+    assert!(done.texts().ends_with(&["Notify approvers", "Prepare for emergencies"].map(String::from)));
 }
 
 #[tokio::test]
@@ -231,7 +226,7 @@ async fn forms_ask_before_they_take_a_target_out_of_a_freeze() {
 }
 
 #[tokio::test]
-async fn cluster_that_hosts_production_is_a_gap_until_it_counts_as_production() {
+async fn cluster_that_hosts_production_is_a_gap_until_a_policy_covers_its_actions() {
     let acme = acme().await;
     acme.join("Bo").await;
     service::audit::installation_key(&acme.site.system).await.unwrap();
@@ -240,9 +235,7 @@ async fn cluster_that_hosts_production_is_a_gap_until_it_counts_as_production() 
     acme.create("/projects", json!({ "slug": "shop", "name": "Shop" })).await;
     acme.create("/environments", json!({ "project": "shop", "name": "production", "cluster": "eu-1" })).await;
     acme.create("/environments", json!({ "project": "shop", "name": "staging", "cluster": "lab" })).await;
-    let releases = ["release.deploy", "promotion.execute", "rollback.execute"];
-    protect(&acme, &[&releases[..], &["manifest.apply", "command.execute", "resource.delete", "token.issue"]].concat())
-        .await;
+    protect(&acme, &["release.deploy", "promotion.execute", "rollback.execute"]).await;
     let delete = async |cluster: &str| {
         let body = json!({ "action": "resource.delete", "target": { "cluster": cluster }, "reason": "Tidy" });
         acme.rest.post("/requests", body).await
@@ -259,7 +252,7 @@ async fn cluster_that_hosts_production_is_a_gap_until_it_counts_as_production() 
     }
     let coverage = acme.rest.get("/coverage?action=resource.delete&production=true").await;
     let gaps = coverage["items"].as_array().unwrap().iter().filter(|item| item["needsApproval"] != "always");
-    assert_eq!(Vec::from_iter(gaps.map(|item| &item["target"]["name"])), ["eu-1"]);
+    assert_eq!(Vec::from_iter(gaps.map(|item| &item["target"]["name"])), ["shop / production", "eu-1"]);
 
     let owner = acme.owner().await.main();
     owner.open(&format!("/settings/clusters/{cluster}")).await;
@@ -267,10 +260,9 @@ async fn cluster_that_hosts_production_is_a_gap_until_it_counts_as_production() 
     owner.field("Counts as environment").assert_described("Suggested, because this cluster hosts production");
     owner.open("/").await;
     owner.assert_shows("1 production cluster can be changed without approval");
-    owner.follow("View environments").await;
-    owner.follow("Close this gap…").await;
-    owner.save_for_axe();
-    owner.press("Count as production").await;
+    let policy = json!({ "name": "All", "scope": "organization", "conditions": { "environments": ["production"] } });
+    acme.bind(policy, json!({ "organization": true })).await;
+    owner.reload().await;
     owner.assert_lacks("without approval");
     assert_eq!(delete("eu-1").await["state"], "pending");
     assert_eq!(delete("lab").await["state"], "approved");

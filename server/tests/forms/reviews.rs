@@ -161,11 +161,15 @@ async fn after_the_requester_cancels_no_one_can_approve() {
 #[tokio::test]
 async fn reevaluating_moves_a_request_to_the_newer_version_of_its_policy() {
     let acme = acme().await;
-    acme.join("Bo").await;
+    let bo = acme.join("Bo").await;
     acme.join("Cy").await;
     let policy = acme.protect_production(one_approval()).await.policy;
     let request = open_request(&acme.rest, deployment()).await;
-    acme.rest.post(&format!("/approval-policies/{policy}/versions"), json!({ "policy": two_approvals() })).await;
+    super::acme::approve_as(
+        &bo,
+        acme.rest.post(&format!("/approval-policies/{policy}/versions"), json!({ "policy": two_approvals() })).await,
+    )
+    .await;
     let owner = acme.owner().await;
     owner.open(&request.page).await;
     owner.expand("A policy has a newer version");

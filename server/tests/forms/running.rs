@@ -3,7 +3,7 @@
 use chrono::TimeDelta;
 use serde_json::json;
 
-use super::acme::{acme, merged, one_approval};
+use super::acme::{acme, approve_as, merged, one_approval};
 use super::steps::open_request;
 use crate::driver::Page;
 
@@ -78,7 +78,7 @@ async fn built_in_action_that_a_new_policy_stopped_can_be_run_once_that_policy_i
     let id = freeze["request"].as_str().unwrap();
     let late = acme.bind(guard("Late guard"), json!({ "environment": production })).await;
     bo.rest().post(&format!("/requests/{id}/reviews"), json!({ "verdict": "approve" })).await;
-    acme.rest.delete(&format!("/policy-bindings/{}", late.binding)).await;
+    approve_as(&bo, acme.rest.delete(&format!("/policy-bindings/{}", late.binding)).await).await;
 
     let owner = acme.owner().await;
     owner.open(&format!("/approvals/{id}")).await;

@@ -252,14 +252,29 @@ async fn data_of_features_added_in_release_2_is_preserved() {
 }
 
 #[tokio::test]
-async fn the_policy_file_of_each_release_changes_nothing() {
+async fn a_new_export_changes_nothing_and_an_old_one_is_told_what_to_add() {
     for release in &RELEASES {
         let (_site, browser, contents) = open_release(release).await;
-        if contents.is_demo {
-            let file = PolicyFile::read(&release.read_file("policies.yaml")).unwrap();
-            let plan = browser.post("/api/v1/policy-set/plan").json(&json!(file)).await.json::<Value>();
-            assert_eq!(plan["changes"], json!([]), "{plan}");
+        if !contents.is_demo {
+            continue;
         }
+        let plan = async |file: &Value| browser.post("/api/v1/policy-set/plan").json(file).await.json::<Value>();
+        let export = PolicyFile::read(&get(&browser, "/policy-set").await.to_string()).unwrap();
+        assert_eq!(plan(&json!(export)).await["changes"], json!([]));
+
+        let mut file = json!(PolicyFile::read(&release.read_file("policies.yaml")).unwrap());
+        let first = plan(&file).await;
+        for policy in file["policies"].as_array_mut().unwrap() {
+            let told = |line: &str| first.to_string().contains(&format!("add `{line}`"));
+            if told("exceptActions: []") && policy["exceptActions"].is_null() {
+                policy["exceptActions"] = json!([]);
+            }
+            if told("timeMatch: all") && policy["conditions"]["timeMatch"].is_null() && policy["conditions"].is_object()
+            {
+                policy["conditions"]["timeMatch"] = json!("all");
+            }
+        }
+        assert_eq!(plan(&file).await["changes"], json!([]), "{first}");
     }
 }
 

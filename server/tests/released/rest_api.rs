@@ -4,6 +4,10 @@ use serde_json::Value;
 use server::rest::openapi::DOCUMENT;
 use std::collections::BTreeSet;
 
+/// The differences that the changelog names.
+const ANNOUNCED: &[&str] =
+    &["POST /approval-policies 201.warnings: is gone", "POST /approval-policies/{id}/archival 200.warnings: is gone"];
+
 #[derive(Clone, Copy, PartialEq)]
 enum DataDirection {
     /// Request data: everything that clients could send must still be accepted.
@@ -181,6 +185,7 @@ fn every_route_and_field_of_the_last_release_is_still_there() {
             }
         }
     }
+    comparison.breaking_changes.retain(|change| !ANNOUNCED.contains(&change.as_str()));
     assert!(comparison.visited.len() > 100, "it compares what there is");
     assert!(comparison.breaking_changes.is_empty(), "{}", comparison.breaking_changes.join("\n"));
 }

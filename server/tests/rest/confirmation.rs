@@ -44,7 +44,8 @@ async fn change_that_makes_approval_impossible_returns_its_impact() {
 async fn binding_a_policy_that_locks_everyone_out_needs_confirmation() {
     let api = api().await;
     let di = api.person("di").await;
-    let body = json!({ "name": "Nine eyes", "scope": "organization", "quorum": { "minApprovals": 9 } });
+    let body =
+        json!({ "name": "Nine eyes", "scope": "organization", "exceptActions": [], "quorum": { "minApprovals": 9 } });
     let policy = id(&api.post(&di, "/approval-policies", body.clone()).await.expect(201));
     let bind = json!({ "policy": policy, "organization": true });
     let asked = api.post(&di, "/policy-bindings", bind.clone()).await.expect(409);

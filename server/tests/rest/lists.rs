@@ -1,5 +1,6 @@
 //! Lists: seek pagination and filters.
 
+use crate::world::changes::Approved;
 use serde_json::{Value, json};
 
 use crate::rest::api::{Api, TestAuth, api, id};
@@ -66,8 +67,10 @@ async fn policy_versions_are_listed_newest_first() {
     for count in [2, 3] {
         let mut body = simple_policy("One");
         body["quorum"]["minApprovals"] = json!(count);
-        let saved = api.post(&di, &versions, json!({ "baseVersion": count - 1, "policy": body })).await.expect(201);
-        assert_eq!(saved["version"], count);
+        api.post(&di, &versions, json!({ "baseVersion": count - 1, "policy": body }))
+            .approved(&api.world.system, &api.cast.di)
+            .await
+            .expect(202);
     }
     assert_eq!(
         pages(&api, &di, &format!("{versions}?limit=2"), "version").await,

@@ -1,5 +1,6 @@
 //! Custom actions that an organization defines, over REST and in the CLI.
 
+use crate::world::changes::Approved;
 use axum::http::{Method, header};
 use insta::assert_json_snapshot;
 use serde_json::{Value, json};
@@ -167,7 +168,7 @@ async fn cli_defines_protects_lists_and_requests_custom_actions() {
     std::fs::write(file, without).unwrap();
     let refused = run(&["policy", "apply", file]).await;
     assert!(refused.status == 13 && refused.err.contains("terraform.apply would be archived"), "{}", refused.err);
-    let told = run(&["policy", "apply", file, "--prune"]).await.expect(0);
+    let told = run(&["policy", "apply", file, "--prune"]).approved(&api.world.system, &api.cast.di).await.expect(20);
     assert!(told.contains("archive action Terraform Apply"), "{told}");
     assert!(!run(&["completions", "bash", "--own-actions"]).await.expect(0).contains("terraform.apply"));
     assert!(run(&["policy", "actions", "--archived"]).await.expect(0).starts_with("terraform.apply"));

@@ -1,5 +1,6 @@
 //! `countersign policy list|export|plan|apply` against a real server.
 
+use crate::world::changes::Approved;
 use std::fs;
 
 use governance::authoring::policy_file::PolicyFile;
@@ -149,7 +150,8 @@ async fn protected_policy_changes_wait_for_approval_as_one_request() {
     assert_eq!((&current["version"], &current["by"]), (&json!(1), &json!("Di")), "whose version would be replaced");
 
     let ana = api.person("ana").await;
-    assert_eq!(api.approve(&ana, request).await["state"], "succeeded");
+    api.approve(&ana, request).await;
+    assert_eq!(api.approve(&api.person("bo").await, request).await["state"], "succeeded");
     shell.assert_no_changes(&token, &yaml).await;
     let told = api.world.audit_lines(&api.cast.di).await;
     let saved = |name: &str| told.iter().any(|line| line.contains("version 2") && line.contains(name));
@@ -167,8 +169,9 @@ async fn policies_missing_from_the_file_are_archived_only_with_prune() {
     assert_eq!(refused.status, 13);
     assert!(refused.err.contains("Cluster Care, Production Deploy Gate, Wide"), "{}", refused.err);
     assert_eq!(shell.policy(&token, &["export"]).await.expect(0), before);
-    let pruned = shell.policy(&token, &["apply", &file, "--prune", "--output", "json"]).await.json(0);
-    assert_eq!((&pruned["outcome"], pruned["plan"]["changes"].as_array().unwrap().len()), (&json!("done"), 3));
+    let apply = ["apply", &file, "--prune", "--output", "json"];
+    let pruned = shell.policy(&token, &apply).approved(&shell.api.world.system, &shell.api.cast.di).await.json(20);
+    assert_eq!((&pruned["outcome"], pruned["plan"]["changes"].as_array().unwrap().len()), (&json!("pending"), 3));
     assert_eq!(shell.policy(&token, &["list"]).await.expect(0), "No policies.\n");
     let archived = shell.policy(&token, &["list", "--archived", "--output", "json"]).await.json(0);
     assert_eq!(archived.as_array().unwrap().len(), 3);
@@ -226,8 +229,9 @@ async fn repeated_apply_with_the_same_key_opens_no_second_request() {
     let first = put("/policy-set?prune=true&reason=over").await.expect(202);
     assert_eq!(put("/policy-set?prune=true&reason=over").await.expect(202), first);
     put("/policy-set?prune=true&reason=again").await.expect(409);
-    let ana = api.person("ana").await;
-    api.approve(&ana, first["request"].as_str().unwrap()).await;
+    for name in ["ana", "bo"] {
+        api.approve(&api.person(name).await, first["request"].as_str().unwrap()).await;
+    }
     assert_eq!(put("/policy-set?prune=true&reason=over").await.expect(200)["outcome"], "done");
 }
 

@@ -1,5 +1,6 @@
 //! Changes that policies can protect. They apply immediately, or after approval.
 
+use crate::world::changes::Approved;
 use axum::http::header;
 use serde_json::json;
 
@@ -84,7 +85,10 @@ async fn reevaluation_moves_a_request_to_the_latest_policy_version() {
     assert_eq!(again["detail"], "this request already uses the current version of every policy");
     let mut stricter = crate::rest::examples::simple_policy("Light");
     stricter["quorum"]["minApprovals"] = json!(2);
-    api.post(&di, &format!("/approval-policies/{policy}/versions"), json!({ "policy": stricter })).await.expect(201);
+    api.post(&di, &format!("/approval-policies/{policy}/versions"), json!({ "policy": stricter }))
+        .approved(&api.world.system, &api.cast.di)
+        .await
+        .expect(202);
     assert_eq!(api.get(&el, &format!("/requests/{request}")).await.expect(200)["policies"][0]["newerVersion"], 2);
     let seen = api.send(&di, axum::http::Method::POST, &reevaluation, None, &[]).await.expect(200);
     assert_eq!((&seen["policies"][0]["version"], &seen["policies"][0]["newerVersion"]), (&json!(2), &json!(null)));
@@ -107,8 +111,10 @@ async fn archived_policy_no_longer_requires_approval() {
     let policy = api.bind_policy(&di, crate::rest::examples::simple_policy("Light")).await;
     assert_eq!(api.deploy(&el).await["gate"], "pending");
     let archive = format!("/approval-policies/{policy}/archival");
-    let archived = api.send(&di, axum::http::Method::POST, &archive, None, &[]).await.expect(200);
-    assert_eq!(archived["outcome"], "done");
+    api.send(&di, axum::http::Method::POST, &archive, None, &[])
+        .approved(&api.world.system, &api.cast.di)
+        .await
+        .expect(202);
     api.send(&di, axum::http::Method::POST, &archive, None, &[]).await.expect(409);
     assert_eq!(api.deploy(&el).await["gate"], "allowed");
     let archived = api.get(&di, "/approval-policies?archived=true").await.expect(200);

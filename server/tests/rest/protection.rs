@@ -1,5 +1,6 @@
 //! Which targets need someone else's approval, over REST and in the command.
 
+use crate::world::changes::Approved;
 use axum::http::Method;
 use governance::Place;
 use serde_json::{Value, json};
@@ -132,9 +133,18 @@ async fn history_keeps_the_changes_that_removed_protection() {
     let path = format!("/approval-policies/{}", api.bind_policy(&di, simple_policy("Gate")).await);
     let mut narrowed = simple_policy("Gate");
     narrowed["conditions"] = json!({ "environments": ["staging"] });
-    assert!(api.post(&di, &format!("{path}/versions"), json!({ "policy": narrowed })).await.status < 300);
+    assert!(
+        api.post(&di, &format!("{path}/versions"), json!({ "policy": narrowed }))
+            .approved(&api.world.system, &api.cast.di)
+            .await
+            .status
+            < 300
+    );
     let binding = id(&api.get(&di, &path).await.expect(200)["bindings"][0]);
-    assert!(api.delete(&di, &format!("/policy-bindings/{binding}")).await.status < 300);
+    assert!(
+        api.delete(&di, &format!("/policy-bindings/{binding}")).approved(&api.world.system, &api.cast.di).await.status
+            < 300
+    );
     let windows = json!([{ "kind": "deny", "start": "2030-01-01T00:00", "end": "2030-01-02T00:00" }]);
     let schedule = json!({ "name": "Freeze", "windows": windows });
     let created =

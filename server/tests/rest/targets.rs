@@ -1,13 +1,14 @@
 //! Policies keep applying to a target, regardless of how the target is named or edited.
 
+use crate::world::changes::Approved;
 use axum::http::Method;
 use governance::authoring::policy_file::PolicyFile;
 use governance::wire::directory::EnvironmentBody;
 use sea_orm::ConnectionTrait;
 use serde_json::{Value, json};
 use service::Error;
-use service::directory::Consent;
 use service::directory::environments;
+use service::policies::ChangeReason;
 
 use crate::rest::api::{Api, ApiResponse, TestAuth, api, id};
 use crate::rest::examples::{deployment, simple_policy};
@@ -120,7 +121,8 @@ async fn omitting_a_field_that_protection_depends_on_is_refused() {
         assert!(refused.contains(&format!("`{field}` is left out")) && refused.contains("`null`"), "{refused}");
         assert_eq!(api.get(&di, path).await.expect(200), before);
         body[field] = Value::Null;
-        assert!(put(&api, &di, path, body).await.expect(200)[field].is_null());
+        assert!(put(&api, &di, path, body).approved(&api.world.system, &api.cast.di).await.status < 300);
+        assert!(api.get(&di, path).await.expect(200)[field].is_null());
     }
 }
 
@@ -145,7 +147,7 @@ async fn policy_that_can_never_apply_is_not_reported_as_protection() {
         let file = json!(PolicyFile::read(&file).unwrap());
         let plan = api.post(&di, "/policy-set/plan", file.clone()).await.expect(200).to_string();
         assert!(plan.contains("protects nothing") && !plan.contains("stronger"), "{plan}");
-        put(&api, &di, "/policy-set", file).await.expect(200);
+        assert!(put(&api, &di, "/policy-set", file).approved(&api.world.system, &api.cast.di).await.status < 300);
         let action = "break_glass.initiate".parse().unwrap();
         assert!(
             service::actions::protecting_policies(&api.world.system, &api.cast.di, action).await.unwrap().is_empty()
@@ -198,11 +200,11 @@ async fn taking_an_environment_out_of_a_policy_needs_confirmation() {
     let save = async |confirmed| {
         let body =
             EnvironmentBody { name: "production".into(), cluster: Some(String::new()), ..EnvironmentBody::default() };
-        environments::update(system, &api.cast.di, api.cast.production, body, Consent::Required(confirmed)).await
+        environments::update(system, &api.cast.di, api.cast.production, body, &ChangeReason::new("", confirmed)).await
     };
     let Err(Error::Unconfirmed(impact)) = save(None).await else { panic!("it asks") };
     assert_eq!(impact.policies[0].name, "On EU");
     assert_eq!(api.deploy(&di).await["gate"], "pending");
-    save(Some(impact.digest())).await.unwrap();
+    save(Some(impact.digest())).approved(&api.world.system, &api.cast.di).await.unwrap();
     assert_eq!(api.deploy(&di).await["gate"], "allowed");
 }

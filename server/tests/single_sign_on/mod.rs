@@ -385,7 +385,7 @@ async fn provider_login_skips_the_second_factor_unless_the_org_requires_one() {
         require_second_factor: Some(true),
         ..OrganizationBody::default()
     };
-    directory::organization::update(system, &owner, body).await.unwrap();
+    directory::organization::update(system, &owner, body, "").await.unwrap();
     assert_eq!(current_organization(&browser).await, None);
     browser.get("/login").await.assert_text_contains("Confirm it's you");
     site.clock.advance(chrono::TimeDelta::seconds(30));

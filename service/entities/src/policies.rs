@@ -13,6 +13,8 @@ pub struct Model {
     pub version: i32,
     pub created_at: DateTimeUtc,
     pub archived_at: Option<DateTimeUtc>,
+    /// Stays set while the policy is enforced, even if no one can satisfy it any more.
+    pub guards_itself: bool,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -8,8 +8,9 @@ use crate::store::requests::releases;
 use crate::{Caller, Error, System};
 use governance::ids::EnvironmentId;
 use governance::organization::resources::Project;
+use governance::policy::production::is_preview;
 use governance::request::RELEASE_ACTIONS;
-use governance::support::names::{key, sort_key};
+use governance::support::names::sort_key;
 use governance::wire::coverage::CoverageItem;
 use governance::wire::directory::TokenScope;
 use governance::{Action, StateName, Target};
@@ -114,15 +115,10 @@ pub async fn board(system: &System, caller: &Caller, query: &TableQuery) -> Resu
 /// Leaves out previews, which come and go. A project's production environments come first among `items`.
 fn empty_cells(items: &[&(Target, CoverageItem)]) -> Vec<BoardCell> {
     let in_production = items.iter().filter(|(_, item)| item.production).count();
-    let lasting = items.iter().filter(|(_, item)| item.production || !is_preview(item));
+    let lasting =
+        items.iter().filter(|(_, item)| item.production || !item.target.environment.as_deref().is_some_and(is_preview));
     let cell = |(target, item): &&(Target, CoverageItem)| {
         Some(BoardCell { id: target.environment?, coverage: item.clone(), deployed: None, lines: Vec::new(), more: 0 })
     };
     lasting.take(in_production + MAX_ENVIRONMENTS_PER_PROJECT).filter_map(cell).collect()
-}
-
-/// Whether the name is like `preview-12`, `pr-345` or `review/login`.
-fn is_preview(item: &CoverageItem) -> bool {
-    let name = key(item.target.environment.as_deref().unwrap_or_default());
-    name.split(|letter: char| !letter.is_alphabetic()).any(|word| matches!(word, "preview" | "review" | "pr" | "mr"))
 }

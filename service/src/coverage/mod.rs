@@ -18,7 +18,6 @@ pub use board::{Board, BoardCell, BoardRow, board};
 pub use history::history;
 pub use list::{CoverageFilter, list};
 pub use options::{BindingOptions, binding_options};
-pub(crate) use production_gaps::protects_policies;
 pub use production_gaps::{ProductionGaps, production_gaps};
 pub use releases::{Release, releases};
 pub use show::{PlaceBinding, PlaceCoverage, show};

@@ -4,7 +4,7 @@ use super::{actions_for_clusters, begin_read, cache};
 use crate::{Caller, Error, System};
 use governance::request::RELEASE_ACTIONS;
 use governance::wire::coverage::CoverageItem;
-use governance::{Action, Facts, Target};
+use governance::{Action, Target};
 
 /// The numbers of targets in production that can be changed without anyone else's approval.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -32,10 +32,4 @@ pub async fn production_gaps(system: &System, caller: &Caller) -> Result<Product
 
 pub(super) fn count_gaps(items: &[(Target, CoverageItem)]) -> usize {
     items.iter().filter(|(_, item)| item.is_gap_in_production()).count()
-}
-
-/// Whether changing the policies of production needs someone else's approval. Without production, any target will do.
-pub(crate) async fn protects_policies(system: &System, caller: &Caller, facts: &Facts) -> Result<bool, Error> {
-    let items = cache::items(system, caller, facts, &[Action::EnvironmentPolicyUpdate]).await?;
-    Ok(items.iter().any(|(_, item)| !item.has_gap()) && count_gaps(&items) == 0)
 }

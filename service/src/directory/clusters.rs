@@ -2,9 +2,9 @@
 //!
 //! Changes that could remove a target from a policy also need `policies.manage` (see [`super`]).
 
-use super::coverage_loss::Consent;
 use super::naming::RequestedNames;
-use super::{begin_read, coverage_loss, name_reuse, policy_guards, views};
+use super::{Saved, begin_read, coverage_loss, name_reuse, policy_guards, resource_changes, views};
+use crate::policies::ChangeReason;
 use crate::requests::deleted_target;
 use crate::store::audit::events;
 use crate::store::audit::events::EventSubject;
@@ -15,6 +15,8 @@ use governance::event::EventDetail;
 use governance::ids::ClusterId;
 use governance::organization::labels::{self, Labels};
 use governance::organization::resources::{Cluster, ClusterGateMode, Resources};
+use governance::policy::ResourceChange;
+use governance::policy::production::preset_cluster_environment;
 use governance::wire::directory::{ClusterBody, ClusterView};
 use governance::{FieldErrors, Permission, Place};
 
@@ -54,7 +56,7 @@ pub async fn create(
         let cluster = validate(system.new_id(), &body, &resources)?;
         let place = Place::Cluster(cluster.id);
         let created = resources.clone().with_cluster(cluster.clone());
-        name_reuse::check_policies_preserved(&tx, caller, place, &resources, &created).await?;
+        name_reuse::check_policies_preserved(&tx, caller.organization, place, &resources, &created).await?;
         resources::insert_cluster(&tx, caller.organization, &cluster).await?;
         events::record(&tx, system, caller, EventSubject::for_cluster(&cluster), EventDetail::ClusterCreated).await?;
         if let Some(change) = labels::changes(&Labels::new(), &cluster.labels) {
@@ -74,9 +76,9 @@ pub async fn create(
     .await
 }
 
-/// Updates a cluster's slug, name, aliases, labels and environment name. A body without an environment name clears it.
+/// Updates a cluster's slug, name, aliases, labels and environment name. A body without an environment name clears it,
+/// unless that is the default for the cluster's name. Taking a target out of a policy can need approval.
 ///
-/// Fails with [`Error::Conflict`] if a policy whose changes require approval would stop applying to a target.
 /// For web pages, which ask before a policy stops applying, it fails with [`Error::Unconfirmed`] until they confirm.
 #[operation]
 pub async fn update(
@@ -84,47 +86,34 @@ pub async fn update(
     caller: &Caller,
     id: ClusterId,
     body: ClusterBody,
-    consent: Consent,
-) -> Result<ClusterView, Error> {
+    reason: &ChangeReason,
+) -> Result<Saved<ClusterView>, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    let resources = facts::resources(&tx, caller.organization).await?;
+    let facts = facts::load(&tx, caller.organization).await?;
+    let resources = &facts.resources;
     let before = resources.cluster(id).ok_or(Error::NotFound(t!(errors.cluster)))?;
-    let after = validate(id, &body, &resources)?;
-    let place = Place::Cluster(id);
-    let relabelled = labels::changes(&before.labels, &after.labels);
-    let changed = resources.clone().with_cluster(after.clone());
+    let after = validate(id, &body, resources)?;
+    let change = ResourceChange::save_cluster(before, after.clone());
+    let changed = change.resources_after(resources);
+
     if after.environment != before.environment {
         policy_guards::authorize_cluster_change(&tx, caller, id).await?;
     }
-    if relabelled.is_some() {
-        policy_guards::authorize_cluster_label_change(&tx, caller, id, &resources).await?;
+    if after.labels != before.labels {
+        policy_guards::authorize_cluster_label_change(&tx, caller, id, resources).await?;
     }
-    if after.environment != before.environment || relabelled.is_some() {
-        policy_guards::check_protected_coverage(&tx, caller, &resources, &changed).await?;
-        if body.environment.is_none() {
-            let with_old_environment =
-                changed.clone().with_cluster(Cluster { environment: before.environment.clone(), ..after.clone() });
-            coverage_loss::check_omitted_field(&tx, caller, "environment", &with_old_environment, &changed).await?;
-        }
-        coverage_loss::check_consent(&tx, caller, &resources, &changed, consent).await?;
-        coverage_loss::record(&tx, system, caller, place, &changed).await?;
+    resource_changes::check(&tx, caller.organization, &change, &facts).await?;
+    if body.environment.is_none() {
+        let with_old_environment =
+            changed.clone().with_cluster(Cluster { environment: before.environment.clone(), ..after.clone() });
+        coverage_loss::check_omitted_field(&tx, caller, "environment", &with_old_environment, &changed).await?;
     }
-    let renamed = *before != Cluster { labels: before.labels.clone(), ..after.clone() };
-    if renamed {
-        name_reuse::check_policies_preserved(&tx, caller, place, &resources, &changed).await?;
-        // New labels follow with their own event.
-        resources::update_cluster(&tx, &Cluster { labels: before.labels.clone(), ..after.clone() }).await?;
-        name_reuse::store_former_names(&tx, system, caller, place, &resources, &changed).await?;
-        events::record(&tx, system, caller, EventSubject::for_cluster(&after), EventDetail::ClusterChanged).await?;
-    }
-    if let Some(change) = relabelled {
-        resources::update_cluster(&tx, &after).await?;
-        events::record(&tx, system, caller, EventSubject::for_cluster(&after), EventDetail::ClusterLabelled { change })
-            .await?;
-    }
+    coverage_loss::check_consent(&tx, caller, resources, &changed, reason.confirmed).await?;
+
+    let outcome = resource_changes::submit(&tx, system, caller, [change], reason).await?;
     tx.commit().await?;
-    Ok(views::cluster_view(&after))
+    Ok(Saved { view: views::cluster_view(&after), outcome })
 }
 
 /// Deletes a cluster, and cancels its open requests. Fails with [`Error::Conflict`] if it hosts an environment, a policy
@@ -133,20 +122,22 @@ pub async fn update(
 pub async fn delete(system: &System, caller: &Caller, id: ClusterId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    let resources = facts::resources(&tx, caller.organization).await?;
+    let facts = facts::load(&tx, caller.organization).await?;
+    let resources = &facts.resources;
     let cluster = resources.cluster(id).ok_or(Error::NotFound(t!(errors.cluster)))?;
     policy_guards::authorize_cluster_change(&tx, caller, id).await?;
     let hosted = resources.environments().filter(|environment| environment.cluster == Some(id)).count();
     if hosted > 0 {
         return Err(Error::Conflict(t!(directory.cluster_hosts, cluster = cluster.slug, count = hosted)));
     }
-    policy_guards::check_unbound(&tx, caller, Place::Cluster(id), &resources).await?;
+    policy_guards::check_unbound(Place::Cluster(id), &facts)?;
     if resources.gate(id).is_some_and(|gate| gate.mode != ClusterGateMode::Off) {
         return Err(Error::Conflict(t!(cluster_gate.still_on, cluster = cluster.slug)));
     }
+    policy_guards::check_lends_no_guard(cluster, &facts)?;
     deleted_target::cancel_requests(&tx, caller.organization, Place::Cluster(id), caller.actor(), system.now()).await?;
     if resources::delete_cluster(&tx, id, system.now()).await? {
-        let executor = EventSubject::for_executor(Place::Cluster(id), &resources);
+        let executor = EventSubject::for_executor(Place::Cluster(id), resources);
         events::record(&tx, system, caller, executor, EventDetail::ExecutorDeleted).await?;
     }
     events::record(&tx, system, caller, EventSubject::for_cluster(cluster), EventDetail::ClusterDeleted).await?;
@@ -157,8 +148,13 @@ fn validate(id: ClusterId, body: &ClusterBody, resources: &Resources) -> Result<
     let mut errors = FieldErrors::default();
     let slug = input::slug(&mut errors, "slug", &body.slug);
     let name = input::name(&mut errors, "name", &body.name);
-    let label = body.environment.as_deref().filter(|text| !text.trim().is_empty());
-    let environment = label.map(|text| input::environment_name(&mut errors, "environment", text));
+    let environment = match body.environment.as_deref().map(str::trim) {
+        // Sending a new cluster's body again changes nothing, and a stored cluster gets no default.
+        None => preset_cluster_environment(&slug, &name)
+            .filter(|preset| resources.cluster(id).is_none_or(|stored| stored.environment.as_ref() == Some(preset))),
+        Some("") => None,
+        Some(text) => Some(input::environment_name(&mut errors, "environment", text)),
+    };
     let naming = RequestedNames {
         place: Place::Cluster(id),
         field: "slug",

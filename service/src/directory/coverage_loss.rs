@@ -1,14 +1,11 @@
-//! Ensures that a change removes a target from a policy only on purpose. If policy changes are protected,
-//! [`super::policy_guards`] rejects such changes outright.
+//! Ensures that a change removes a target from a policy only on purpose.
 
-use crate::blocking::blocking;
 use crate::store::Tx;
 use crate::store::organization::facts;
-use crate::{Caller, Error, System};
+use crate::{Caller, Error};
 use governance::authoring::impact::{Impact, PolicyImpact};
 use governance::policy::guard::lifted_schedules;
-use governance::reporting::evidence::Evidence;
-use governance::{Digest, Place, Resources, Target};
+use governance::{Digest, Resources, Target};
 use uuid::Uuid;
 
 /// The maximum number of targets per policy that the confirmation prompt lists.
@@ -24,33 +21,27 @@ pub(super) async fn check_omitted_field(
     changed: &Resources,
 ) -> Result<(), Error> {
     let policies = facts::policy_set(tx, caller.organization).await?;
-    let Some((policy, target)) = policies.uncovered(with_current_value, changed).into_iter().next() else {
+    let Some((policy, target)) = policies.lost_policies(with_current_value, changed).into_iter().next() else {
         return Ok(());
     };
     let (policy, target) = (&policy.template.name, with_current_value.name(&target));
     Err(Error::Conflict(t!(directory.left_out_field_uncovers, field, target, policy)))
 }
 
-/// Whether a change that removes targets from policies needs confirmation.
-#[derive(Clone, Copy, Debug)]
-pub enum Consent {
-    /// No confirmation is needed, because the caller is an API client.
-    Implied,
-    /// A person must confirm. Holds the digest of the impact that they confirmed, if any.
-    Required(Option<Digest>),
-}
-
-/// Fails with [`Error::Unconfirmed`] if the change removes targets from policies or schedules without the required confirmation.
+/// Fails with [`Error::Unconfirmed`] if a change on a page removes targets from policies or schedules, unless
+/// `confirmed` is that impact's digest.
 pub(super) async fn check_consent(
     tx: &Tx,
     caller: &Caller,
     before: &Resources,
     changed: &Resources,
-    consent: Consent,
+    confirmed: Option<Digest>,
 ) -> Result<(), Error> {
-    let Consent::Required(confirmed) = consent else { return Ok(()) };
+    if !caller.on_page {
+        return Ok(());
+    }
     let set = facts::policy_set(tx, caller.organization).await?;
-    let uncovered = set.uncovered(before, changed);
+    let uncovered = set.lost_policies(before, changed);
     let policies = set.by_name().into_iter().map(|policy| {
         let targets = uncovered.iter().filter(|(other, _)| other.id == policy.id).map(|(_, target)| target);
         PolicyImpact { id: policy.id, name: policy.template.name.clone(), reasons: name_targets(targets, before) }
@@ -66,20 +57,6 @@ pub(super) async fn check_consent(
     let policies = policies.chain(schedules).filter(|lost| !lost.reasons.is_empty()).collect();
     let impact = Impact { policies, ..Impact::default() };
     if impact.is_empty() || confirmed == Some(impact.digest()) { Ok(()) } else { Err(Error::Unconfirmed(impact)) }
-}
-
-/// Gives the next event a resource's new name and labels, and what they lose. Call this before the change is stored.
-pub(super) async fn record(
-    tx: &Tx,
-    system: &System,
-    caller: &Caller,
-    place: Place,
-    changed: &Resources,
-) -> Result<(), Error> {
-    let (before, after, now) = (facts::load(tx, caller.organization).await?, changed.clone(), system.now());
-    let evidence = blocking(move || Evidence::for_resource_change(place, &before, &after, now)).await?;
-    tx.evidence().prepend_changes(evidence);
-    Ok(())
 }
 
 fn name_targets<'a>(mut targets: impl Iterator<Item = &'a Target>, resources: &Resources) -> Vec<String> {

@@ -3,10 +3,9 @@
 //! Changes that could remove a target from a policy also need `policies.manage` (see [`super`]). An environment can't
 //! move to another project.
 
-use super::coverage_loss::Consent;
 use super::naming::RequestedNames;
-use super::{begin_read, coverage_loss, name_reuse, policy_guards, views};
-use crate::requests::deleted_target;
+use super::{Saved, begin_read, coverage_loss, name_reuse, policy_guards, resource_changes, views};
+use crate::policies::ChangeReason;
 use crate::store::Tx;
 use crate::store::audit::events;
 use crate::store::audit::events::EventSubject;
@@ -17,9 +16,12 @@ use governance::event::EventDetail;
 use governance::ids::{EnvironmentId, ProjectId};
 use governance::organization::labels::{self, Labels};
 use governance::organization::resources::{Environment, Resources};
+use governance::policy::ResourceChange;
+use governance::policy::production::preset_counts_as;
 use governance::support::names::sort_key;
 use governance::wire::directory::EnvironmentBody;
 use governance::wire::directory::EnvironmentView;
+use governance::wire::policies::ChangeOutcome;
 use governance::{FieldErrors, Permission, Place};
 
 /// Returns all environments, sorted by project and name.
@@ -77,7 +79,7 @@ async fn insert(
     let environment = validate(system.new_id(), None, body, resources)?;
     let place = Place::Environment(environment.id);
     let created = resources.clone().with_environment(environment.clone());
-    name_reuse::check_policies_preserved(tx, caller, place, resources, &created).await?;
+    name_reuse::check_policies_preserved(tx, caller.organization, place, resources, &created).await?;
     resources::insert_environments(tx, caller.organization, std::slice::from_ref(&environment)).await?;
     let about = EventSubject::for_environment(&environment, &created);
     events::record(tx, system, caller, about.clone(), EventDetail::EnvironmentCreated).await?;
@@ -87,9 +89,9 @@ async fn insert(
     Ok((environment, created))
 }
 
-/// Updates an environment. A body without a cluster clears the cluster.
+/// Updates an environment. A body without a cluster clears the cluster. Taking a target out of a policy can need
+/// approval.
 ///
-/// Fails with [`Error::Conflict`] if a policy whose changes require approval would stop applying to the environment.
 /// For web pages, which ask before a policy stops applying, it fails with [`Error::Unconfirmed`] until they confirm.
 #[operation]
 pub async fn update(
@@ -97,64 +99,49 @@ pub async fn update(
     caller: &Caller,
     id: EnvironmentId,
     body: EnvironmentBody,
-    consent: Consent,
-) -> Result<EnvironmentView, Error> {
+    reason: &ChangeReason,
+) -> Result<Saved<EnvironmentView>, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    let resources = facts::resources(&tx, caller.organization).await?;
+    let facts = facts::load(&tx, caller.organization).await?;
+    let resources = &facts.resources;
     let before = resources.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
-    let after = validate(id, Some(before), &body, &resources)?;
-    let place = Place::Environment(id);
+    let after = validate(id, Some(before), &body, resources)?;
+    let change = ResourceChange::save_environment(before, after.clone());
+    let changed = change.resources_after(resources);
+
     // Like a rename, a changed alias can redirect pipelines to an environment with different policies.
-    let renamed = *before != Environment { labels: before.labels.clone(), ..after.clone() };
-    let relabelled = labels::changes(&before.labels, &after.labels);
-    let changed = resources.clone().with_environment(after.clone());
-    if renamed || relabelled.is_some() {
-        policy_guards::authorize_environment_change(&tx, caller, before, &resources).await?;
-        policy_guards::check_protected_coverage(&tx, caller, &resources, &changed).await?;
-        name_reuse::check_policies_preserved(&tx, caller, place, &resources, &changed).await?;
+    if after != *before {
+        policy_guards::authorize_environment_change(&tx, caller, before, resources).await?;
+        resource_changes::check(&tx, caller.organization, &change, &facts).await?;
         if body.cluster.is_none() {
             let with_old_cluster =
                 changed.clone().with_environment(Environment { cluster: before.cluster, ..after.clone() });
             coverage_loss::check_omitted_field(&tx, caller, "cluster", &with_old_cluster, &changed).await?;
         }
-        coverage_loss::check_consent(&tx, caller, &resources, &changed, consent).await?;
-        coverage_loss::record(&tx, system, caller, place, &changed).await?;
-        resources::update_environment(&tx, &after).await?;
-        name_reuse::store_former_names(&tx, system, caller, place, &resources, &changed).await?;
+        coverage_loss::check_consent(&tx, caller, resources, &changed, reason.confirmed).await?;
     }
-    let about = EventSubject::for_environment(&after, &resources);
-    if renamed {
-        events::record(&tx, system, caller, about.clone(), EventDetail::EnvironmentChanged).await?;
-    }
-    if let Some(change) = relabelled {
-        events::record(&tx, system, caller, about, EventDetail::EnvironmentLabelled { change }).await?;
-    }
+
+    let outcome = resource_changes::submit(&tx, system, caller, [change], reason).await?;
     tx.commit().await?;
-    Ok(views::environment_view(&after, &changed))
+    Ok(Saved { view: views::environment_view(&after, &changed), outcome })
 }
 
-/// Deletes an environment, and cancels its open requests. Fails with [`Error::Conflict`] while it's frozen or has
-/// bindings, because unfreezing and unbinding must go through the gate.
+/// Deletes an environment, and cancels its open requests. That can need approval if its cluster thereby leaves a policy.
+/// Fails with [`Error::Conflict`] while it's frozen or has bindings.
 #[operation]
-pub async fn delete(system: &System, caller: &Caller, id: EnvironmentId) -> Result<(), Error> {
+pub async fn delete(system: &System, caller: &Caller, id: EnvironmentId, reason: &str) -> Result<ChangeOutcome, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    let resources = facts::resources(&tx, caller.organization).await?;
-    let environment = resources.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
-    policy_guards::authorize_environment_change(&tx, caller, environment, &resources).await?;
-    if environment.freeze.is_some() {
-        return Err(Error::Conflict(t!(directory.frozen, environment = environment.name)));
-    }
-    let place = Place::Environment(id);
-    policy_guards::check_unbound(&tx, caller, place, &resources).await?;
-    policy_guards::check_unmapped(id, &resources)?;
-    deleted_target::cancel_requests(&tx, caller.organization, place, caller.actor(), system.now()).await?;
-    resources::keep_inherited_labels(&tx, environment, &resources).await?;
-    resources::delete_environment(&tx, id, system.now()).await?;
-    let about = EventSubject::for_environment(environment, &resources);
-    events::record(&tx, system, caller, about, EventDetail::EnvironmentDeleted).await?;
-    tx.commit().await
+    let facts = facts::load(&tx, caller.organization).await?;
+    let environment = facts.resources.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
+    policy_guards::authorize_environment_change(&tx, caller, environment, &facts.resources).await?;
+
+    let change = ResourceChange::DeleteEnvironment { environment: id };
+    resource_changes::check(&tx, caller.organization, &change, &facts).await?;
+    let outcome = resource_changes::submit(&tx, system, caller, [change], &reason.into()).await?;
+    tx.commit().await?;
+    Ok(outcome)
 }
 
 fn validate(
@@ -183,6 +170,7 @@ fn validate(
         errors.add("cluster", t!(directory.cluster_not_found, name = text));
     }
     let counts_as = match body.counts_as.as_deref().map(str::trim) {
+        None if before.is_none() => preset_counts_as(&name),
         None => resources.counts_as(id).map(str::to_owned),
         Some("") => None,
         Some(text) => Some(input::environment_name(&mut errors, "countsAs", text)),

@@ -18,9 +18,9 @@
 //!   owner always remains (`grants`).
 //! - Policies match targets by environment, cluster, environment name and labels. If a binding applies, a change that
 //!   could remove a target from its policy also needs `policies.manage`. Such changes are deleting, renaming, labelling
-//!   or moving an environment, and deleting a cluster or changing its labels or its environment name. A frozen
-//!   environment can't be deleted (`policy_guards`). Reusing another resource's name can't bypass a policy whose
-//!   changes are protected (`name_reuse`).
+//!   or moving an environment, and deleting a cluster or changing its labels or its environment name. If it lifts a
+//!   guarded policy, it's a request (`resource_changes`). Reusing another resource's name can't bypass such a policy
+//!   (`name_reuse`).
 //!
 //! Memberships that a provider's groups determine can't be changed here ([`crate::accounts::providers`]).
 //!
@@ -46,11 +46,12 @@ pub mod organization;
 mod policy_guards;
 pub mod production;
 pub mod projects;
+pub(crate) mod resource_changes;
 pub mod slugs;
 pub mod teams;
 mod views;
 
-pub use coverage_loss::Consent;
+pub use resource_changes::Saved;
 
 use crate::store::Tx;
 use crate::{Caller, Error, System};

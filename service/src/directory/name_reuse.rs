@@ -1,16 +1,17 @@
 //! Checks names that pass from one resource to another.
 //!
-//! Pipelines identify their targets by name. Where policy changes require approval, reusing a freed name must not
+//! Pipelines identify their targets by name. At a guarded target, reusing a freed name must not
 //! redirect a pipeline to a resource that lacks a policy of the name's previous holder.
 
 use crate::store::organization::resources::FormerResource;
 use crate::store::organization::{facts, resources};
 use crate::store::{Tx, policies};
-use crate::{Caller, Error, System};
-use governance::ids::{EnvironmentId, ProjectId};
+use crate::{Error, System};
+use governance::ids::{EnvironmentId, OrganizationId, ProjectId};
+use governance::organization::grants::{Resource, ResourceAccess};
 use governance::organization::labels;
 use governance::organization::resources::{BoundSchedule, Cluster, Environment, Project, Resources};
-use governance::{Action, Binding, Mode, Place, Policy, PolicySet, Timestamp};
+use governance::{Binding, Mode, Place, Policy, PolicySet, Roster, Timestamp};
 
 /// Checks that a project, environment or cluster that gets a previously used name is covered by the policies that
 /// protected the previous holder. `after` has the resources with the change applied.
@@ -18,20 +19,33 @@ use governance::{Action, Binding, Mode, Place, Policy, PolicySet, Timestamp};
 /// Fails with [`Error::Conflict`] if one of those policies wouldn't apply.
 pub async fn check_policies_preserved(
     tx: &Tx,
-    caller: &Caller,
+    organization: OrganizationId,
     place: Place,
     before: &Resources,
     after: &Resources,
+) -> Result<(), Error> {
+    check_with_access(tx, organization, place, before, after, None).await
+}
+
+/// Like [`check_policies_preserved`], with the access of a new project, which isn't stored yet.
+pub async fn check_with_access(
+    tx: &Tx,
+    organization: OrganizationId,
+    place: Place,
+    before: &Resources,
+    after: &Resources,
+    new_access: Option<(Resource, ResourceAccess)>,
 ) -> Result<(), Error> {
     let new_names: Vec<&str> = after.names(place).filter(|name| !before.is_named(place, name)).collect();
     if new_names.is_empty() {
         return Ok(());
     }
-    let set = facts::policy_set(tx, caller.organization).await?;
-    if !set.policies.iter().any(|policy| policy.template.protects(Action::EnvironmentPolicyUpdate)) {
+    let set = facts::policy_set(tx, organization).await?;
+    if !set.has_guarded_targets() {
         return Ok(());
     }
-    let change = NameChange { tx, caller, policy_set: &set, before, after };
+    let roster = &facts::roster(tx, organization).await?;
+    let change = NameChange { tx, organization, policy_set: &set, roster, new_access, before, after };
     match place {
         Place::Organization => Ok(()),
         Place::Project(id) => change.check_project(id, &new_names).await,
@@ -45,7 +59,7 @@ pub async fn check_policies_preserved(
 pub async fn store_former_names(
     tx: &Tx,
     system: &System,
-    caller: &Caller,
+    organization: OrganizationId,
     place: Place,
     before: &Resources,
     after: &Resources,
@@ -55,7 +69,7 @@ pub async fn store_former_names(
     if names.is_empty() {
         return Ok(());
     }
-    let (organization, row, until) = (caller.organization, system.new_id(), system.now());
+    let (row, until) = (system.new_id(), system.now());
     let labels = before.all_labels(place);
     match place {
         Place::Organization => {}
@@ -84,8 +98,10 @@ pub async fn store_former_names(
 /// A directory change that gives a resource new names, with the policies to check it against.
 struct NameChange<'a> {
     tx: &'a Tx,
-    caller: &'a Caller,
+    organization: OrganizationId,
     policy_set: &'a PolicySet,
+    roster: &'a Roster,
+    new_access: Option<(Resource, ResourceAccess)>,
     before: &'a Resources,
     after: &'a Resources,
 }
@@ -100,7 +116,7 @@ struct FormerHolder {
 
 impl NameChange<'_> {
     async fn check_cluster(&self, new_holder: Place, new_names: &[&str]) -> Result<(), Error> {
-        let former = resources::former_clusters(self.tx, self.caller.organization).await?;
+        let former = resources::former_clusters(self.tx, self.organization).await?;
         for name in new_names {
             // Checking the last holder is enough, because it was checked against the holders before it.
             let Some(last) = former.iter().find(|former| former.had_name(name)) else { continue };
@@ -119,14 +135,14 @@ impl NameChange<'_> {
             let Some(last) = former.iter().find(|former| former.had_name(name)) else { continue };
             self.check_against_holder(&self.former_environment_holder(last), name, Place::Environment(id)).await?;
         }
-        let projects = resources::former_projects(self.tx, self.caller.organization).await?;
+        let projects = resources::former_projects(self.tx, self.organization).await?;
         let project_names: Vec<&str> = self.after.names(Place::Project(environment.project)).collect();
         self.check_against_former_projects(&projects, &project_names, environment, new_names).await
     }
 
     /// Checks a project's new names. Also checks its environments, because pipelines address them by project name.
     async fn check_project(&self, id: ProjectId, new_names: &[&str]) -> Result<(), Error> {
-        let projects = resources::former_projects(self.tx, self.caller.organization).await?;
+        let projects = resources::former_projects(self.tx, self.organization).await?;
         for name in new_names {
             let Some(last) = projects.iter().find(|former| former.had_name(name)) else { continue };
             // Skip deleted projects, because deleting a project ends its bindings.
@@ -219,18 +235,23 @@ impl NameChange<'_> {
             }
         }
         // Ignore bindings created after the former holder gave up the name, because they never applied under it.
-        let bindings = policies::bindings_created_until(self.tx, self.caller.organization, former_holder.until).await?;
-        let former_policies = PolicySet { policies: self.policy_set.policies.clone(), bindings };
+        let bindings = policies::bindings_created_until(self.tx, self.organization, former_holder.until).await?;
+        let former_policies = PolicySet { bindings, ..self.policy_set.clone() };
         let former = (former_holder.place, &former_holder.resources);
         if let Some(schedule) = former_policies.schedule_lost_by_moved_name(former, (new_holder, self.after)) {
             return Err(Error::Conflict(t!(schedules.earlier_name, schedule, kind, name)));
         }
-        match former_policies.loss_from_moved_name(
-            (former_holder.place, &former_holder.resources),
-            self.policy_set,
-            (new_holder, self.after),
-        ) {
-            None => Ok(()),
+        let access = |resource| match &self.new_access {
+            Some((new, access)) if *new == resource => access.clone(),
+            _ => self.roster.access(resource),
+        };
+        match former_policies.loss_from_moved_name(former, self.policy_set, (new_holder, self.after)) {
+            None => match former_policies.loosened_by_moved_name(former, (new_holder, self.after), access) {
+                None => Ok(()),
+                Some(policy) => {
+                    Err(Error::Conflict(t!(directory.earlier_restricted, policy = policy.template.name, kind, name)))
+                }
+            },
             Some(policy) => Err(Error::Conflict(t!(
                 directory.earlier_protected,
                 policy = policy.template.name,

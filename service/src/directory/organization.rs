@@ -1,12 +1,13 @@
 //! The organization and its settings.
 
-use super::{begin_read, policy_guards};
+use super::{Saved, begin_read, resource_changes};
 use crate::store::audit::events;
-use crate::store::organization::organizations;
+use crate::store::organization::{facts, organizations};
 use crate::{Caller, Error, System, input};
 use chrono::TimeDelta;
 use governance::break_glass::Limits;
 use governance::event::EventDetail;
+use governance::policy::ResourceChange;
 use governance::wire::directory::{OrganizationBody, OrganizationView};
 use governance::{FieldErrors, Permission, Settings, Superseding};
 
@@ -18,9 +19,14 @@ pub async fn show(system: &System, caller: &Caller) -> Result<OrganizationView, 
 
 /// Updates the name and settings. The slug never changes, because links can contain it.
 ///
-/// Fails with [`Error::Conflict`] if a new time zone would shift the hours of a policy whose changes require approval.
+/// A new time zone can need approval, if it shifts the hours of a policy. The other settings take effect at once.
 #[operation]
-pub async fn update(system: &System, caller: &Caller, body: OrganizationBody) -> Result<OrganizationView, Error> {
+pub async fn update(
+    system: &System,
+    caller: &Caller,
+    body: OrganizationBody,
+    reason: &str,
+) -> Result<Saved<OrganizationView>, Error> {
     let mut errors = FieldErrors::default();
     let name = input::name(&mut errors, "name", &body.name);
     let mut settings = Settings {
@@ -38,9 +44,6 @@ pub async fn update(system: &System, caller: &Caller, body: OrganizationBody) ->
     errors.or(())?;
     let before = organizations::load_view(&tx, caller.organization).await?;
     settings.superseding = body.superseding.unwrap_or(before.superseding);
-    if settings.timezone.name() != before.timezone {
-        policy_guards::check_time_zone_change(&tx, caller).await?;
-    }
     organizations::update(&tx, caller.organization, &name, &settings).await?;
     let second_factor = body.require_second_factor.unwrap_or(before.require_second_factor);
     organizations::set_second_factor_required(&tx, caller.organization, second_factor).await?;
@@ -50,8 +53,12 @@ pub async fn update(system: &System, caller: &Caller, body: OrganizationBody) ->
         let detail = EventDetail::OrganizationChanged { change: changes.join("; ") };
         events::record(&tx, system, caller, t!(subjects.organization, name), detail).await?;
     }
+
+    let base = facts::settings(&tx, caller.organization).await?.timezone;
+    let change = ResourceChange::SetTimeZone { base, zone: settings.timezone };
+    let outcome = resource_changes::submit(&tx, system, caller, [change], &reason.into()).await?;
     tx.commit().await?;
-    Ok(after)
+    Ok(Saved { view: OrganizationView { timezone: settings.timezone.name().to_owned(), ..after }, outcome })
 }
 
 /// Validates a TTL in hours, which must be between 1 hour and 365 days.
@@ -67,9 +74,6 @@ fn describe_changes(before: &OrganizationView, after: &OrganizationView) -> Vec<
     let mut changes = Vec::new();
     if before.name != after.name {
         changes.push(t!(directory.renamed_organization, before = before.name, after = after.name));
-    }
-    if before.timezone != after.timezone {
-        changes.push(t!(directory.changed_time_zone, before = before.timezone, after = after.timezone));
     }
     if before.request_ttl_hours != after.request_ttl_hours {
         let (before, after) = (before.request_ttl_hours, after.request_ttl_hours);

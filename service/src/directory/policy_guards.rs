@@ -1,17 +1,16 @@
 //! Checks for directory changes that could remove a target from a policy.
 //!
 //! Such changes need `policies.manage` if any binding applies, whether it enforces or observes. The policy's actions
-//! and conditions are ignored: they can change, and the result would depend on the time of day. A target is protected
-//! if changes to its policies require approval. No directory change can remove a protected target from a policy.
+//! and conditions are ignored: they can change, and the result would depend on the time of day.
 
 use crate::store::organization::facts;
 use crate::store::{Tx, policies};
 use crate::{Caller, Error};
 use governance::ids::{ClusterId, EnvironmentId};
 use governance::organization::resources::{
-    BoundSchedule, ClusterGateMode, ClusterGateSettings, Environment, Resources, Target,
+    BoundSchedule, Cluster, ClusterGateMode, ClusterGateSettings, Environment, Resources, Target,
 };
-use governance::{Permission, Place};
+use governance::{Facts, Permission, Place};
 
 /// Authorizes renaming, labelling, moving or deleting an environment. Requires `policies.manage` if a policy is bound
 /// to the environment, its project, its cluster or the organization.
@@ -54,7 +53,7 @@ pub async fn authorize_cluster_label_change(
 
 /// Fails with [`Error::Conflict`] if a policy or a schedule is bound to an environment or cluster about to be deleted.
 /// Unbinding goes through the gate, so deleting and recreating the resource would otherwise bypass it.
-pub async fn check_unbound(tx: &Tx, caller: &Caller, place: Place, resources: &Resources) -> Result<(), Error> {
+pub fn check_unbound(place: Place, Facts { resources, policies, .. }: &Facts) -> Result<(), Error> {
     let binds_it = |bound: &&BoundSchedule| bound.bindings.iter().any(|binding| binding.place == place);
     if let Some(bound) = resources.schedules().iter().find(binds_it) {
         return Err(Error::Conflict(t!(
@@ -63,8 +62,7 @@ pub async fn check_unbound(tx: &Tx, caller: &Caller, place: Place, resources: &R
             target = place.name(resources)
         )));
     }
-    let bindings = policies::bindings(tx, caller.organization).await?;
-    if bindings.iter().any(|binding| binding.place == place) {
+    if policies.bindings.iter().any(|binding| binding.place == place) {
         return Err(Error::Conflict(t!(directory.policy_is_bound, target = place.name(resources))));
     }
     Ok(())
@@ -82,32 +80,16 @@ pub fn check_unmapped(id: EnvironmentId, resources: &Resources) -> Result<(), Er
     }
 }
 
-/// Fails with [`Error::Conflict`] if a change to resources would remove a protected target from a policy.
-pub async fn check_protected_coverage(
-    tx: &Tx,
-    caller: &Caller,
-    before: &Resources,
-    after: &Resources,
-) -> Result<(), Error> {
-    let set = facts::policy_set(tx, caller.organization).await?;
-    let Some(loss) = set.coverage_losses(before, after).into_iter().next() else { return Ok(()) };
-    Err(Error::Conflict(if set.redirected_promotions(before, after).contains(&loss) {
-        t!(directory.would_redirect_promotion, policy = loss.policy, target = loss.target)
-    } else {
-        t!(directory.would_lose_policy, policy = loss.policy, target = loss.target)
-    }))
-}
-
-/// Fails with [`Error::Conflict`] if a policy's hours depend on the organization's time zone, and changes to that
-/// policy require approval.
-pub async fn check_time_zone_change(tx: &Tx, caller: &Caller) -> Result<(), Error> {
-    let facts = facts::load_with_deleted(tx, caller.organization).await?;
-    let dependent_policies = facts.policies.using_organization_zone(&facts.resources).join(", ");
-    if dependent_policies.is_empty() {
-        return Ok(());
+/// Fails with [`Error::Conflict`] if a cluster that is about to be deleted has a guard through its gate's namespaces. A
+/// new cluster of that name would lack it.
+pub fn check_lends_no_guard(cluster: &Cluster, Facts { resources, policies, .. }: &Facts) -> Result<(), Error> {
+    let unmapped = resources.clone().with_gate(cluster.id, ClusterGateSettings::default());
+    match policies.lost_policies(resources, &unmapped).iter().find(|(one, _)| policies.guards.contains(&one.id)) {
+        Some((policy, _)) => {
+            Err(Error::Conflict(t!(cluster_gate.still_lends, cluster = cluster.slug, policy = policy.template.name)))
+        }
+        None => Ok(()),
     }
-    let message = t!(directory.policy_uses_time_zone);
-    Err(Error::Conflict(format!("{dependent_policies} {message}")))
 }
 
 async fn require_permission_if_bound(

@@ -100,9 +100,9 @@ pub async fn update(system: &System, caller: &Caller, id: ProjectId, body: Proje
     let place = Place::Project(id);
     let changed = resources.clone().with_project(after.clone());
     if after != *before {
-        name_reuse::check_policies_preserved(&tx, caller, place, &resources, &changed).await?;
+        name_reuse::check_policies_preserved(&tx, caller.organization, place, &resources, &changed).await?;
         resources::update_project(&tx, &after).await?;
-        name_reuse::store_former_names(&tx, system, caller, place, &resources, &changed).await?;
+        name_reuse::store_former_names(&tx, system, caller.organization, place, &resources, &changed).await?;
         events::record(&tx, system, caller, EventSubject::for_project(&after), EventDetail::ProjectChanged).await?;
     }
     tx.commit().await?;

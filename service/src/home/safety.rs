@@ -3,7 +3,7 @@
 use super::setup_progress::SETUP_PERMISSIONS;
 use crate::directory::begin_read;
 use crate::store::organization::{facts, first_approval};
-use crate::{Caller, Error, System, coverage};
+use crate::{Caller, Error, System};
 use chrono::TimeDelta;
 use governance::Permission;
 use governance::ids::MemberId;
@@ -18,10 +18,6 @@ pub struct Safety {
     pub notifies: bool,
     /// Whether someone can use break-glass, and someone else can review each such person's use.
     pub has_break_glass: bool,
-    /// Whether changing the policies of production needs approval.
-    pub protects_policies: bool,
-    /// Whether each change of policies would find an approver.
-    pub can_protect_policies: bool,
 }
 
 /// Returns `None` if the caller can't do the setup, or once the organization has its first approval and is 30 days old.
@@ -38,7 +34,6 @@ pub async fn safety(system: &System, caller: &Caller) -> Result<Option<Safety>, 
     }
     let facts = facts::load(&tx, caller.organization).await?;
     drop(tx);
-    let protects_policies = coverage::protects_policies(system, caller, &facts).await?;
     let roster = &facts.roster;
     let holders = Vec::from_iter(people_with(Permission::BreakGlassInitiate, roster));
     let reviewers = Vec::from_iter(people_with(Permission::BreakGlassReview, roster).take(2));
@@ -46,8 +41,6 @@ pub async fn safety(system: &System, caller: &Caller) -> Result<Option<Safety>, 
     Ok(Some(Safety {
         notifies: system.mail_from().is_some() || snapshot.sends_messages(),
         has_break_glass: !holders.is_empty() && holders.iter().all(has_reviewer),
-        protects_policies,
-        can_protect_policies: people_with(Permission::RequestsReview, roster).nth(1).is_some(),
     }))
 }
 

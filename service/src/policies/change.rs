@@ -1,13 +1,15 @@
-//! The single path for all changes to policies, bindings, schedules, custom actions and the gates of clusters.
+//! The single path for all changes to policies, bindings, schedules, custom actions, gates and resources.
 //!
 //! A change that affects a bound policy opens an `environment.policy_update` request with the changes as its payload.
-//! The policies of all affected environments apply to that request, and the changes are made once it's approved
-//! (docs/reference/rules.md, section 12). Changes to unbound policies, or only to actions, take effect immediately.
+//! That request needs the guards that it lifts, and the policies for that action at all affected targets. The changes
+//! are made once it's approved (docs/reference/rules.md, section 12). Other changes take effect immediately.
 
 use super::ChangeReason;
 use crate::blocking::blocking;
+use crate::directory::resource_changes;
 use crate::requests::opening::new_request::{NewRequest, open_in_transaction};
-use crate::store::audit::events;
+use crate::requests::opening::trigger::RequesterAttribution;
+use crate::store::audit::events::{self, EventSubject};
 use crate::store::database::idempotency::{find_created, record_created};
 use crate::store::organization::{actions, facts};
 use crate::store::policies::{self, schedules};
@@ -15,7 +17,7 @@ use crate::store::{Tx, cluster_gates, requests};
 use crate::{Caller, Error, Idempotency, OrInternal, System};
 use governance::authoring::changes::{AppliedChanges, ChangeError, ChangeStep};
 use governance::authoring::impact::{LockoutAudience, lockout};
-use governance::event::{Actor, Event};
+use governance::event::{Actor, Event, EventDetail};
 use governance::ids::{BreakGlassSessionId, OrganizationId, RequestId};
 use governance::organization::resources::Target;
 use governance::payloads::payload::Digest;
@@ -23,7 +25,7 @@ use governance::policy::{Binding, Change, ChangeSet};
 use governance::reporting::evidence::Evidence;
 use governance::wire::policies::ChangeOutcome;
 use governance::wire::requests::check_text;
-use governance::{Action, Facts, Permission, Refusal, Timestamp};
+use governance::{Action, Facts, FieldErrors, Permission, Refusal, Timestamp};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
@@ -81,7 +83,7 @@ pub(crate) async fn find_earlier(
 /// Like [`change`], but inside a transaction that has locked the organization and loaded `facts`. The calling code must
 /// authorize the caller and commit.
 #[boxed]
-pub(super) async fn change_in_transaction(
+pub(crate) async fn change_in_transaction(
     tx: &Tx,
     system: &System,
     caller: &Caller,
@@ -90,22 +92,43 @@ pub(super) async fn change_in_transaction(
     facts: Facts,
 ) -> Result<Option<ChangeOutcome>, Error> {
     let reason = check_text("reason", &change_reason.reason)?;
-    let facts = facts::add_deleted_for(tx, caller.organization, Action::EnvironmentPolicyUpdate, facts).await?;
+    let facts = match set.depends_on_deleted_targets() {
+        true => facts::add_deleted_for(tx, caller.organization, Action::EnvironmentPolicyUpdate, facts).await?,
+        false => facts,
+    };
     let applied = set.apply(&facts)?;
-    if applied.steps.is_empty() {
+    if applied.is_empty() {
         return Ok(None);
     }
     check_no_lockout(caller, &facts, &applied, change_reason.confirmed, system.now())?;
+
     let affected_targets = set.affected_targets(&facts);
-    if affected_targets.is_empty() {
-        let (organization, actor, at) = (caller.organization, caller.actor(), system.now());
-        let author = ChangeAuthor { organization, actor, request: None, session: None, at };
-        write_changes(tx, &author, &applied, &facts).await?;
+    if !set.needs_request(&affected_targets, &facts) {
+        write_changes(tx, system, &ChangeAuthor::for_caller(system, caller), &applied, &facts).await?;
         return Ok(Some(ChangeOutcome::Done { request: None }));
     }
-    let new = build_policy_update_request(&set, affected_targets, reason, &facts)?;
-    let request = open_in_transaction(tx, system, caller, new, facts).await?.loaded.request;
-    Ok(Some(ChangeOutcome::from_request(&request)))
+
+    // A change of a resource has needed only its own permission so far.
+    tx.authorize(caller, Permission::PoliciesManage).await?;
+    let mut errors = FieldErrors::default();
+    let triggered_by =
+        RequesterAttribution::validate_triggered_by(&mut errors, caller, change_reason.triggered_by.as_deref());
+    let new = NewRequest {
+        triggered_by: errors.or(triggered_by)?,
+        ..build_policy_update_request(&set, affected_targets, reason, &facts)?
+    };
+    let opened = open_in_transaction(tx, system, caller, new, facts).await.map_err(add_starter_advice)?;
+    Ok(Some(ChangeOutcome::from_request(&opened.loaded.request)))
+}
+
+/// Only applying a policy file can name who started a job, so the refusal says what else to do.
+fn add_starter_advice(mut error: Error) -> Error {
+    if let Error::Refused(Refusal::Violations(violations)) = &mut error {
+        for violation in violations.iter_mut().filter(|one| one.message.contains("triggeredBy")) {
+            violation.message = t!(policies.starter_of_change, refusal = violation.message);
+        }
+    }
+    error
 }
 
 /// Checks for a lockout: after the changes, no one could approve a policy change or a break-glass session. A lockout is
@@ -133,6 +156,7 @@ fn build_policy_update_request(
     let payload = set.to_payload(facts).or_internal()?;
     Ok(NewRequest {
         touches: if affected_targets.len() == 1 { BTreeSet::new() } else { affected_targets },
+        guards: set.lifted_guards(facts),
         ..NewRequest::new(Action::EnvironmentPolicyUpdate, target, reason, Some(payload))
     })
 }
@@ -148,13 +172,41 @@ pub(crate) struct ChangeAuthor {
     pub at: Timestamp,
 }
 
+impl ChangeAuthor {
+    /// Returns the author of a change that needs no request.
+    pub fn for_caller(system: &System, caller: &Caller) -> Self {
+        Self {
+            organization: caller.organization,
+            actor: caller.actor(),
+            request: None,
+            session: None,
+            at: system.now(),
+        }
+    }
+
+    pub async fn record(&self, tx: &Tx, about: impl Into<EventSubject>, detail: EventDetail) -> Result<(), Error> {
+        let event = about.into().into_event(self.actor, detail, self.at);
+        events::append(tx, self.organization, &[Event { request: self.request, session: self.session, ..event }])
+            .await?;
+        Ok(())
+    }
+}
+
 /// Stores changes and records their events. The organization must be locked, and `applied` computed under that lock.
 pub(crate) async fn write_changes(
     tx: &Tx,
+    system: &System,
     author: &ChangeAuthor,
     applied: &AppliedChanges,
     facts: &Facts,
 ) -> Result<(), Error> {
+    for change in &applied.resources {
+        resource_changes::write(tx, system, author, change, facts).await?;
+    }
+    if applied.steps.is_empty() {
+        return Ok(());
+    }
+
     for step in &applied.steps {
         write_change(tx, author, &step.change).await?;
     }
@@ -199,6 +251,7 @@ async fn write_change(tx: &Tx, author: &ChangeAuthor, change: &Change) -> Result
         Change::RestoreAction { action } => actions::set_archived(tx, author.organization, *action, None).await,
         Change::SaveSchedule { next } => schedules::save(tx, author.organization, next, saved_by()?, author.at).await,
         Change::ArchiveSchedule { schedule } => schedules::retire(tx, *schedule).await,
+        Change::Resource(_) => Err(Error::internal("a change of a resource is no step")),
         Change::SetGate { cluster, settings, .. } => {
             cluster_gates::save(tx, author.organization, *cluster, settings).await
         }

@@ -10,11 +10,13 @@ pub struct ChangeReason {
     pub reason: String,
     /// The digest of the lockout that the caller has confirmed, from [`crate::Error::Unconfirmed`].
     pub confirmed: Option<Digest>,
+    /// The person who started the job, if an API token makes the change. They count as its requester.
+    pub triggered_by: Option<String>,
 }
 
 impl ChangeReason {
     pub fn new(reason: impl Into<String>, confirmed: Option<Digest>) -> Self {
-        Self { reason: reason.into(), confirmed }
+        Self { reason: reason.into(), confirmed, triggered_by: None }
     }
 }
 

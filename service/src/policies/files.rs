@@ -23,11 +23,7 @@ pub struct ApplyOptions {
     pub prune: bool,
     /// The digest of the state on which the plan was made. Applying fails if the state has changed since.
     pub base: Option<Digest>,
-    /// The reason that approvers see.
-    pub reason: String,
-    /// The digest from [`Error::Unconfirmed`], if the caller accepts that no one could approve a policy change or
-    /// break-glass afterwards (a lockout).
-    pub confirmed: Option<Digest>,
+    pub reason: ChangeReason,
 }
 
 /// Exports all live policies, bindings and custom actions as a file. Every member can see them.
@@ -96,8 +92,7 @@ pub async fn apply(
         }
         let faults = validate_payload_schemas(system, file).await?;
         let fallback_id: Uuid = system.new_id();
-        let change_reason = ChangeReason::new(&options.reason, options.confirmed);
-        let outcome = change(system, caller, change_reason, key.map(|key| (key, fallback_id)), |facts| {
+        let outcome = change(system, caller, options.reason.clone(), key.map(|key| (key, fallback_id)), |facts| {
             check_base_is_current(options.base, facts)?;
             let set = schema::with_schema_errors(file.changes(facts, || system.new_id()), faults)?;
             if !options.prune {

@@ -47,7 +47,7 @@ pub async fn force_unbind(system: &System, organization: Option<&str>, policy: &
         }
     }
     let author = ChangeAuthor { organization, actor: Actor::System, request: None, session: None, at: system.now() };
-    write_changes(&tx, &author, &applied, &facts).await?;
+    write_changes(&tx, system, &author, &applied, &facts).await?;
     tx.commit().await?;
     Ok(places)
 }

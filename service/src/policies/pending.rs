@@ -1,20 +1,33 @@
-//! Lists policy and binding changes that are waiting for approval.
+//! Lists the changes of policies, schedules, actions, gates and resources that are waiting for approval.
 
 use crate::store::database::cache::open_requests::with_open_requests;
 use crate::store::organization::facts;
 use crate::store::policies;
 use crate::{Caller, Error, OrInternal, System};
-use governance::ids::{RequestId, TemplateId};
-use governance::policy::Change;
+use governance::ids::{ClusterId, RequestId, ScheduleId, TemplateId};
+use governance::policy::{Change, ChangeSet};
 use governance::request::StateName;
 use governance::wire::directory::TokenScope;
-use governance::{Facts, Place};
+use governance::{Action, Binding, Facts, Place, Timestamp};
 use std::collections::BTreeMap;
 
-/// A change to one policy that a pending request makes once it's approved.
+/// The thing that a change alters.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ChangeSubject {
+    Policy(TemplateId),
+    Schedule(ScheduleId),
+    Action(Action),
+    Gate(ClusterId),
+    /// A resource's names, labels or access, or the organization's time zone.
+    Place(Place),
+}
+
+/// A change that a pending request makes once it's approved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PendingChange {
-    pub policy: TemplateId,
+    pub subject: ChangeSubject,
+    /// Whether the change creates its subject, which therefore has no page yet.
+    pub is_new: bool,
     pub request: RequestId,
     /// The request's number.
     pub number: u64,
@@ -44,43 +57,52 @@ pub async fn pending_changes(system: &System, caller: &Caller) -> Result<Vec<Pen
     for (request, set) in policies::proposed_changes(&tx, waiting.keys().copied()).await? {
         let number = waiting.get(&request).copied().unwrap_or_default();
         let number = u64::try_from(number).or_internal()?;
-        let changes = set.changes.iter().filter_map(|change| describe_change(change, &facts));
-        pending.extend(changes.map(|(policy, description)| PendingChange { policy, request, number, description }));
+        for change in &set.changes {
+            let Some((subject, description)) = describe_change(change, &facts, now) else { continue };
+            let is_new = matches!(change, Change::Create { .. } | Change::CreateAction { .. })
+                || matches!(change, Change::SaveSchedule { next } if next.version == 1);
+            pending.push(PendingChange { subject, is_new, request, number, description });
+        }
     }
     pending.sort_by_key(|change| change.number);
     Ok(pending)
 }
 
-/// Returns the policy that a change affects, and a description of the change. Returns `None` for changes to actions,
-/// schedules and gates, and if the binding no longer exists.
-fn describe_change(change: &Change, facts: &Facts) -> Option<(TemplateId, String)> {
-    let describe = |policy: TemplateId, place: Place| match facts.policies.policy(policy) {
+/// Returns `None` if the change's subject no longer exists.
+fn describe_change(change: &Change, facts: &Facts, now: Timestamp) -> Option<(ChangeSubject, String)> {
+    let place = |policy: TemplateId, place: Place| match facts.policies.policy(policy) {
         Some(policy) => policy.template.describe_place([place], &facts.resources),
         None => place.name(&facts.resources),
     };
     let find_binding = |id| facts.policies.bindings.iter().find(|binding| binding.id == id);
-    Some(match change {
-        Change::Create { policy, .. } => (*policy, t!(policies.pending_create).to_owned()),
-        Change::Save { policy, base, .. } => (*policy, t!(policies.pending_save, version = base + 1)),
-        Change::Archive { policy } => (*policy, t!(policies.pending_archive).to_owned()),
-        Change::Bind { policy, place, .. } => (*policy, t!(policies.pending_bind, target = describe(*policy, *place))),
+    let of_policy = |policy: TemplateId, description: String| Some((ChangeSubject::Policy(policy), description));
+    let with_headline =
+        |subject| Some((subject, ChangeSet::from(change.clone()).headlines_only(facts, now).first()?.headline()));
+
+    match change {
+        Change::Create { policy, .. } => with_headline(ChangeSubject::Policy(*policy)),
+        Change::Save { policy, base, .. } => of_policy(*policy, t!(policies.pending_save, version = base + 1)),
+        Change::Archive { policy } => of_policy(*policy, t!(policies.pending_archive).to_owned()),
+        Change::Bind { policy, place: at, .. } => {
+            of_policy(*policy, t!(policies.pending_bind, target = place(*policy, *at)))
+        }
         Change::SetMode { binding, mode } => {
-            let binding = find_binding(*binding)?;
-            (
-                binding.policy,
-                t!(policies.pending_mode, mode = mode.word(), target = describe(binding.policy, binding.place)),
-            )
+            let Binding { policy, place: at, .. } = *find_binding(*binding)?;
+            of_policy(policy, t!(policies.pending_mode, mode = mode.word(), target = place(policy, at)))
         }
         Change::Unbind { binding } => {
-            let binding = find_binding(*binding)?;
-            (binding.policy, t!(policies.pending_unbind, target = describe(binding.policy, binding.place)))
+            let Binding { policy, place: at, .. } = *find_binding(*binding)?;
+            of_policy(policy, t!(policies.pending_unbind, target = place(policy, at)))
         }
-        Change::CreateAction { .. }
-        | Change::ChangeAction { .. }
-        | Change::ArchiveAction { .. }
-        | Change::RestoreAction { .. }
-        | Change::SetGate { .. }
-        | Change::SaveSchedule { .. }
-        | Change::ArchiveSchedule { .. } => return None,
-    })
+        Change::CreateAction { action } | Change::ChangeAction { action, .. } => {
+            with_headline(ChangeSubject::Action(action.definition.action))
+        }
+        Change::ArchiveAction { action } | Change::RestoreAction { action } => {
+            with_headline(ChangeSubject::Action(*action))
+        }
+        Change::SetGate { cluster, .. } => with_headline(ChangeSubject::Gate(*cluster)),
+        Change::SaveSchedule { next } => with_headline(ChangeSubject::Schedule(next.id)),
+        Change::ArchiveSchedule { schedule } => with_headline(ChangeSubject::Schedule(*schedule)),
+        Change::Resource(change) => with_headline(ChangeSubject::Place(change.place())),
+    }
 }

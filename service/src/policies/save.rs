@@ -43,7 +43,8 @@ pub async fn save(
     drop(read);
     let base = body.base_version.unwrap_or(stored.current.version);
     let outcome = change(system, caller, ChangeReason::new(&body.reason, body.confirm), None, |facts| {
-        let template = body.policy.check_for_save(&facts.roster, facts.resources.actions())?;
+        let template =
+            body.policy.check_as_version_of(&stored.current.template, &facts.roster, facts.resources.actions())?;
         let template = template.with_line_ends_of(&stored.current.template);
         let current = facts.policies.policy(id);
         // An identical version isn't saved, so the version number stays the same.

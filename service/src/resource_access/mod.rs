@@ -16,13 +16,14 @@ pub use show::show;
 pub use staffing::{Staffing, staffing};
 pub use team_projects::team_projects;
 
+use crate::Error;
+use crate::policies::change::ChangeAuthor;
 use crate::store::Tx;
-use crate::store::audit::events::{self, EventSubject};
+use crate::store::audit::events::EventSubject;
 use crate::store::organization::resource_access as store;
-use crate::{Caller, Error, System};
 use governance::event::EventDetail;
+use governance::organization::access_body::AccessBody;
 use governance::organization::grants::{Resource, ResourceAccess};
-use governance::wire::grants::AccessBody;
 use governance::{Facts, Place, Resources};
 
 fn subject(resource: Resource, resources: &Resources) -> Result<EventSubject, Error> {
@@ -37,12 +38,11 @@ fn subject(resource: Resource, resources: &Resources) -> Result<EventSubject, Er
 /// Stores a resource's access and records the change, if it is one. `facts` have the access before it.
 pub(crate) async fn save(
     tx: &Tx,
-    system: &System,
-    caller: &Caller,
+    author: &ChangeAuthor,
     resource: Resource,
     access: &ResourceAccess,
     facts: &Facts,
-) -> Result<AccessBody, Error> {
+) -> Result<(), Error> {
     let subject = subject(resource, &facts.resources)?;
     let [before, after] = [&facts.roster.access(resource), access]
         .map(|one| AccessBody::from_access(one, &facts.roster, &facts.resources));
@@ -50,7 +50,7 @@ pub(crate) async fn save(
         store::save(tx, resource, access).await?;
         tx.evidence().replace_access(resource, facts.roster.access(resource), access);
         let detail = EventDetail::OrganizationChanged { change: before.describe_change_to(&after) };
-        events::record(tx, system, caller, subject, detail).await?;
+        author.record(tx, subject, detail).await?;
     }
-    Ok(after)
+    Ok(())
 }

@@ -2,6 +2,7 @@
 
 use super::confirmation::require_confirmation;
 use super::{save, subject};
+use crate::policies::change::ChangeAuthor;
 use crate::store::identity::service_accounts;
 use crate::store::organization::facts;
 use crate::{Caller, Error, System};
@@ -50,7 +51,7 @@ pub async fn set_for_account(
         require_confirmation(&tx, system, caller, &removals, &facts, change.confirmed).await?;
     }
     for (resource, access) in removals.iter().chain(&additions) {
-        save(&tx, system, caller, *resource, access, &facts).await?;
+        save(&tx, &ChangeAuthor::for_caller(system, caller), *resource, access, &facts).await?;
     }
     tx.commit().await
 }

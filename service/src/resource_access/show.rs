@@ -4,8 +4,8 @@ use super::subject;
 use crate::directory::begin_read;
 use crate::store::organization::facts;
 use crate::{Caller, Error, System};
+use governance::organization::access_body::AccessBody;
 use governance::organization::grants::Resource;
-use governance::wire::grants::AccessBody;
 
 #[operation]
 pub async fn show(system: &System, caller: &Caller, resource: Resource) -> Result<AccessBody, Error> {

@@ -3,6 +3,7 @@
 use super::{
     begin_authorized_write, blank_account, build_view, check_can_grant_scopes, event_subject, validate_and_apply,
 };
+use crate::policies::change::ChangeAuthor;
 use crate::store::audit::events;
 use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
 use crate::store::identity::{service_accounts as store, tokens};
@@ -49,7 +50,8 @@ pub async fn create(
             let facts = facts::load(&tx, caller.organization).await?;
             for resource in BTreeSet::from_iter(resources) {
                 let access = facts.roster.access(*resource).with_service_account(account.id);
-                resource_access::save(&tx, system, caller, *resource, &access, &facts).await?;
+                resource_access::save(&tx, &ChangeAuthor::for_caller(system, caller), *resource, &access, &facts)
+                    .await?;
             }
         }
         record_created(&tx, caller, key, account.id.0, system.now()).await?;

@@ -14,8 +14,8 @@ use governance::wire::requests::{OpenBody, TargetBody};
 use sea_orm::{EntityTrait, Set};
 use service::audit::export::{self, Format};
 use service::audit::{self, AuditFilter};
-use service::directory::Consent;
 use service::page::PageRequest;
+use service::policies::ChangeReason;
 use service::store::audit::events;
 use service::store::audit::log::search::MAX_SCANNED_EVENTS;
 use service::store::entities::break_glass_sessions;
@@ -170,7 +170,9 @@ async fn event_keeps_its_cluster_when_the_environment_moves() {
         labels: None,
         counts_as: None,
     };
-    directory::environments::update(&world.system, &cast.di, cast.production, moved, Consent::Implied).await.unwrap();
+    directory::environments::update(&world.system, &cast.di, cast.production, moved, &ChangeReason::default())
+        .await
+        .unwrap();
     let at = |cluster: &str| AuditFilter { cluster: Some(cluster.to_owned()), ..AuditFilter::default() };
     let before = event_lines(&world, &cast.di, &at("eu-1")).await;
     assert!(before.iter().any(|event| event.starts_with("request.opened")), "{before:?}");
@@ -181,7 +183,7 @@ async fn event_keeps_its_cluster_when_the_environment_moves() {
 #[tokio::test]
 async fn events_of_a_deleted_resource_are_found_by_its_id() {
     let (world, cast) = world_with_cast().await;
-    directory::environments::delete(&world.system, &cast.di, cast.staging).await.unwrap();
+    directory::environments::delete(&world.system, &cast.di, cast.staging, "").await.unwrap();
     let by = |text: String| AuditFilter { environment: Some(text), ..AuditFilter::default() };
     let found = event_lines(&world, &cast.di, &by(cast.staging.to_string())).await;
     let staging = "environment api / staging";

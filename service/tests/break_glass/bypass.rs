@@ -14,8 +14,8 @@ use governance::wire::directory::EnvironmentBody;
 use governance::wire::policies::BindBody;
 use governance::wire::requests::{OpenBody, ResultBody, ResultStatus};
 use governance::{Gate, Refusal, samples};
-use service::directory::Consent;
 use service::page::PageRequest;
+use service::policies::ChangeReason;
 use service::{Caller, Error, break_glass, directory, requests};
 
 async fn report_success(scene: &BreakGlassFixture, by: &Caller, id: RequestId, claim: ClaimId) -> StateName {
@@ -325,7 +325,7 @@ async fn a_request_that_its_session_no_longer_covers_cannot_run() {
     let request = scene.deploy(ana).await.id;
     assert!(scene.world.can_run(ana, request).await);
     let moved = EnvironmentBody { project: "api".into(), name: "production".into(), ..EnvironmentBody::default() };
-    directory::environments::update(system, &scene.cast.di, scene.cast.production, moved, Consent::Implied)
+    directory::environments::update(system, &scene.cast.di, scene.cast.production, moved, &ChangeReason::default())
         .await
         .unwrap();
     assert!(!scene.world.can_run(ana, request).await);

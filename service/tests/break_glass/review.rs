@@ -171,7 +171,7 @@ async fn follow_up_becomes_overdue_at_midnight_in_the_organizations_time_zone() 
         approval_ttl_hours: 24,
         ..OrganizationBody::default()
     };
-    organization::update(&scene.world.system, &scene.cast.di, berlin).await.unwrap();
+    organization::update(&scene.world.system, &scene.cast.di, berlin, "").await.unwrap();
     for (instant, overdue) in [
         ("2026-01-14T22:59:59Z", 0),
         ("2026-01-14T23:00:00Z", 1),

@@ -16,6 +16,8 @@ mod tools;
 mod users;
 
 use crate::break_glass::expect_active;
+use crate::support::changes::Approved;
+use crate::support::changes::over_rest;
 use crate::support::{SampleOrganization, World, world_with_cast};
 use chrono::TimeDelta;
 use governance::ids::RequestId;
@@ -142,12 +144,14 @@ impl GateFixture {
         let body: PolicyBody = serde_json::from_value(body).unwrap();
         let policy = policies::create(self.system(), &self.cast.di, &body, None).await.unwrap();
         let bind = BindBody { policy: policy.id.to_string(), ..place };
-        bindings::bind(self.system(), &self.cast.di, &bind, "", None).await.unwrap();
+        bindings::bind(self.system(), &over_rest(&self.cast.di), &bind, "", None).await.unwrap();
     }
 
     pub async fn change(&self, body: Value) -> Result<ChangeOutcome, Error> {
         let body = serde_json::from_value(body).unwrap();
-        cluster_gates::update(self.system(), &self.cast.di, self.cast.eu_1, body, "").await
+        cluster_gates::update(self.system(), &self.cast.di, self.cast.eu_1, body, "")
+            .approved(self.system(), &self.cast.di)
+            .await
     }
 
     pub async fn send(&self, review: &Value) -> Reply {

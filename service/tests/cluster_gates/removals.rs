@@ -2,6 +2,7 @@
 
 use super::helm::{create, deployment, object, password, release, write};
 use super::{CLUSTER_ACTIONS, GateFixture, open_gate, protected_gate};
+use crate::support::changes::Approved;
 use governance::Action;
 use governance::organization::resources::{GATE_TOLERANCES, RELEASE_TOLERANCES};
 use governance::payloads::danger::Danger;
@@ -142,7 +143,8 @@ async fn gate_of_an_earlier_release_gets_the_new_tolerances_only_by_a_change() {
     assert!(state.has_tolerances && !state.has_release_tolerances);
 
     gate.protect("Policy changes", &["environment.policy_update"], json!({})).await;
-    let connection = cluster_gates::connect(system, di, cluster, &Default::default()).await.unwrap();
+    let connection =
+        cluster_gates::connect(system, di, cluster, &Default::default()).approved(system, di).await.unwrap();
     let detail = requests::detail(system, &gate.cast.bo, connection.change.request().unwrap()).await.unwrap();
     let line = detail.changes[0].line();
     assert!(line.contains("Weaker") && RELEASE_TOLERANCES.iter().all(|name| line.contains(name)), "{line}");

@@ -3,6 +3,7 @@
 use super::{CLUSTER_ACTIONS, GateFixture, capture, edited, open_gate};
 use crate::audit::chain::helpers::{connect, run_sql};
 use crate::organization::resource_access::{self, body};
+use crate::support::changes::Approved;
 use governance::StateName;
 use governance::ids::{ClaimId, RequestId};
 use governance::request::Verdict;
@@ -109,7 +110,9 @@ impl Scene {
     }
 
     async fn set(&self, input: Value) -> Result<ChangeOutcome, Error> {
-        cluster_gates::update(self.gate.system(), &self.gate.cast.di, self.gate.cast.eu_1, body(input), "").await
+        cluster_gates::update(self.gate.system(), &self.gate.cast.di, self.gate.cast.eu_1, body(input), "")
+            .approved(self.gate.system(), &self.gate.cast.di)
+            .await
     }
 
     async fn open_as(&self, opener: &Caller, mut sent: Value) -> RequestView {
@@ -312,7 +315,14 @@ async fn allowing_an_account_is_a_weaker_change_that_older_operations_keep() {
 
     scene.set(json!({ "syncAccounts": [] })).await.unwrap();
     gate.protect("Changes", &["environment.policy_update"], json!({ "scope": "environment" })).await;
-    let request = scene.set(json!({ "syncAccounts": ["robot"] })).await.unwrap().request().unwrap();
+    let request = cluster_gates::update(
+        gate.system(),
+        &gate.cast.di,
+        gate.cast.eu_1,
+        body(json!({ "syncAccounts": ["robot"] })),
+        "",
+    );
+    let request = request.await.unwrap().request().unwrap();
     let line = requests::detail(gate.system(), &gate.cast.bo, request).await.unwrap().changes[0].line();
     assert!(line.contains("Weaker") && line.contains("Let approved releases of robot cover a sync"), "{line}");
     assert!(scene.try_sync(release(&[checkout(2)]), &sync()).await.contains("can't cover a sync yet"));

@@ -1,6 +1,7 @@
 //! Connecting a cluster, and changing its gate.
 
 use super::{GateFixture, open_gate, protected_gate};
+use crate::support::changes::assert_cancelled;
 use crate::support::{error_text, field_error, world_with_cast};
 use governance::request::Verdict;
 use governance::wire::cluster_gates::ConnectionBody;
@@ -37,9 +38,14 @@ async fn weakening_is_a_change_of_policy() {
         (json!({ "exemptNamespaces": ["countersign", "default"] }), "Exempt the namespace default: yes (was: no)"),
         (json!({ "trustedUsers": ["ana@example.com"] }), "Trust the user ana@example.com: yes (was: no)"),
     ] {
-        let ChangeOutcome::Pending { request, .. } = gate.change(body).await.unwrap() else {
-            panic!("{line} took effect")
-        };
+        let change = cluster_gates::update(
+            gate.system(),
+            &gate.cast.di,
+            gate.cast.eu_1,
+            serde_json::from_value(body).unwrap(),
+            "",
+        );
+        let ChangeOutcome::Pending { request, .. } = change.await.unwrap() else { panic!("{line} took effect") };
         let detail = requests::detail(gate.system(), &gate.cast.bo, request).await.unwrap();
         assert_eq!(detail.changes[0].line(), format!("Change the gate of eu-1. Weaker. {line}"));
         assert_eq!(detail.request.target.name, "eu-1");
@@ -54,8 +60,7 @@ async fn weakening_is_a_change_of_policy() {
         "{log:#?}"
     );
 
-    gate.decide(&gate.cast.bo, ids[0], Verdict::Approve).await.unwrap();
-    assert!(gate.result(ids[0]).await.contains("someone changed this gate in the meantime"));
+    assert_cancelled(gate.system(), &gate.cast.di, ids[0], "someone changed this gate in the meantime").await;
 }
 
 #[tokio::test]
@@ -64,11 +69,11 @@ async fn deleting_a_resource_does_not_turn_the_gate_off() {
     let (system, di) = (gate.system(), &gate.cast.di);
     gate.change(json!({ "namespaces": { "shop": "api/production" } })).await.unwrap();
     assert!(
-        error_text(directory::environments::delete(system, di, gate.cast.production).await)
+        error_text(directory::environments::delete(system, di, gate.cast.production, "").await)
             .contains("maps a namespace")
     );
     gate.change(json!({ "namespaces": {} })).await.unwrap();
-    directory::environments::delete(system, di, gate.cast.production).await.unwrap();
+    directory::environments::delete(system, di, gate.cast.production, "").await.unwrap();
     assert!(error_text(directory::clusters::delete(system, di, gate.cast.eu_1).await).contains("Turn it off"));
     gate.change(json!({ "mode": "off" })).await.unwrap();
     directory::clusters::delete(system, di, gate.cast.eu_1).await.unwrap();

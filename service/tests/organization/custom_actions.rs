@@ -1,6 +1,7 @@
 //! Custom actions, which an organization defines itself, in requests, policies, policy files and reports.
 
 use crate::break_glass::{expect_active, one_hour_session};
+use crate::support::changes::Approved;
 use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use governance::authoring::policy_file::{BindingEntry, PolicyFile};
 use governance::authoring::replay::Difference;
@@ -387,7 +388,9 @@ async fn policy_file_defines_and_protects_an_action_in_one_apply() {
     let (system, di) = (&world.system, &cast.di);
     let file = policy_file_with_actions(vec![terraform_action()]);
     let apply = async |file: &PolicyFile, prune: bool| {
-        files::apply(system, di, file, &ApplyOptions { prune, ..ApplyOptions::default() }, None).await
+        files::apply(system, di, file, &ApplyOptions { prune, ..ApplyOptions::default() }, None)
+            .approved(system, di)
+            .await
     };
     assert!(matches!(apply(&file, false).await, Ok(ChangeOutcome::Done { .. })));
     assert_eq!(open_terraform_request(&world, &cast.el, "production").await.gate, Gate::Pending);

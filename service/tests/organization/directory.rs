@@ -108,7 +108,7 @@ async fn changing_members_and_teams_needs_members_manage() {
     assert_eq!(error_text(teams::delete(system, &cast.bo, cast.sre, None).await), needs);
     let needs = "you need the permission organization.manage for that";
     assert_eq!(error_text(org_roles::create(system, &cast.bo, role_body("x", &[]), None).await), needs);
-    assert_eq!(error_text(organization::update(system, &cast.bo, OrganizationBody::default()).await), needs);
+    assert_eq!(error_text(organization::update(system, &cast.bo, OrganizationBody::default(), "").await), needs);
 }
 
 #[tokio::test]
@@ -300,7 +300,7 @@ async fn organization_settings_are_validated_and_changes_recorded() {
         approval_ttl_hours: approval,
         ..OrganizationBody::default()
     };
-    let update = async |body| organization::update(&world.system, &cast.di, body).await;
+    let update = async |body| organization::update(&world.system, &cast.di, body, "").await.map(|saved| saved.view);
     assert_eq!(
         field_error(update(body("Mars", 1, 1)).await, "timezone"),
         "Time zone `Mars` not found. Use a name such as Europe/Istanbul."
@@ -311,9 +311,12 @@ async fn organization_settings_are_validated_and_changes_recorded() {
     assert_eq!((view.timezone.as_str(), view.approval_ttl_hours), ("Europe/Istanbul", 8760));
     assert_eq!(view, organization::show(&world.system, &cast.el).await.unwrap());
     assert_eq!(
-        world.audit_lines(&cast.di).await.last().unwrap(),
-        "Di changed the time zone from UTC to Europe/Istanbul; changed the time that approved requests wait for \
-         their claim from 24 to 8760 hours [organization Acme]"
+        world.audit_lines(&cast.di).await.last_chunk().unwrap(),
+        &[
+            "Di changed the time that approved requests wait for their claim from 24 to 8760 hours [organization Acme]",
+            "Di changed the time zone from UTC to Europe/Istanbul [organization Acme]",
+        ]
+        .map(String::from)
     );
     let cancel = OrganizationBody { superseding: Some(Superseding::Cancel), ..body("Europe/Istanbul", 168, 8760) };
     assert_eq!(update(cancel).await.unwrap().superseding, Superseding::Cancel);

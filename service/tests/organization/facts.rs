@@ -222,7 +222,7 @@ async fn change_by_one_process_applies_in_the_next_transaction_of_another() {
     directory::members::update(&world.system, &cast.di, cast.el.member, roles(&["member"]), None).await.unwrap();
     open(&other).await.unwrap();
     // Delete a resource.
-    directory::environments::delete(&world.system, &cast.di, cast.staging).await.unwrap();
+    directory::environments::delete(&world.system, &cast.di, cast.staging, "").await.unwrap();
     assert!(matches!(open(&other).await, Err(Error::Invalid(_) | Error::Refused(Refusal::Violations(_)))));
     // Deactivate a member.
     world.deactivate(&cast.di, cast.el.member).await;

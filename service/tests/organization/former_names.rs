@@ -6,16 +6,16 @@ use governance::ids::{ClusterId, EnvironmentId, ProjectId};
 use governance::wire::directory::{ClusterBody, EnvironmentBody, ProjectBody};
 use governance::wire::policies::BindBody;
 use serde_json::json;
-use service::directory::Consent;
 use service::directory::{clusters, environments, projects};
+use service::policies::ChangeReason;
 use service::{Error, bindings, policies};
 
 /// Creates and binds a policy with this scope, and returns its id. An organization policy applies only to production.
 /// The policy covers all actions if `protects_changes` is set, and otherwise only deployments.
-async fn bind_policy(world: &World, cast: &SampleOrganization, scope: &str, protects_changes: bool) -> String {
+async fn bind_policy(world: &World, cast: &SampleOrganization, scope: &str, guards_itself: bool) -> String {
     let mut body = json!({ "name": "Gate", "scope": scope });
-    if !protects_changes {
-        body["actions"] = json!(["release.deploy"]);
+    if !guards_itself {
+        (body["quorum"], body["waitMinutes"]) = (json!({ "minApprovals": 0 }), json!(10));
     }
     if scope == "organization" {
         body["conditions"] = json!({ "environments": ["production"] });
@@ -58,7 +58,7 @@ impl ResourceEditor<'_> {
             aliases: Some(aliases.iter().map(|one| (*one).to_owned()).collect()),
             ..EnvironmentBody::default()
         };
-        environments::update(&self.0.system, &self.1.di, id, body, Consent::Implied).await.map(|_| ())
+        environments::update(&self.0.system, &self.1.di, id, body, &ChangeReason::default()).await.map(|_| ())
     }
 
     async fn new_environment(&self, project: &str, name: &str) -> Result<EnvironmentId, Error> {
@@ -67,9 +67,15 @@ impl ResourceEditor<'_> {
     }
 
     async fn rename_cluster(&self, id: ClusterId, slug: &str) -> Result<(), Error> {
-        clusters::update(&self.0.system, &self.1.di, id, cluster_body(slug, Some("production")), Consent::Implied)
-            .await
-            .map(|_| ())
+        clusters::update(
+            &self.0.system,
+            &self.1.di,
+            id,
+            cluster_body(slug, Some("production")),
+            &ChangeReason::default(),
+        )
+        .await
+        .map(|_| ())
     }
 
     async fn new_cluster(&self, slug: &str, environment: Option<&str>) -> Result<ClusterId, Error> {
@@ -139,7 +145,7 @@ async fn run_scenario(scenario: NameReuseScenario, world: &World, cast: &SampleO
             owner.rename_environment(cast.staging, "staging", &["production"]).await
         }
         NameReuseScenario::EnvironmentWithoutCluster => {
-            environments::delete(&world.system, &cast.di, cast.production).await.unwrap();
+            environments::delete(&world.system, &cast.di, cast.production, "").await.unwrap();
             owner.new_environment("api", "production").await.map(|_| ())
         }
         NameReuseScenario::NewCluster => {
@@ -147,7 +153,7 @@ async fn run_scenario(scenario: NameReuseScenario, world: &World, cast: &SampleO
             owner.new_cluster("eu-1", Some("production")).await.map(|_| ())
         }
         NameReuseScenario::ClusterWithoutEnvironment => {
-            environments::delete(&world.system, &cast.di, cast.production).await.unwrap();
+            environments::delete(&world.system, &cast.di, cast.production, "").await.unwrap();
             clusters::delete(&world.system, &cast.di, cast.eu_1).await.unwrap();
             owner.new_cluster("eu-1", None).await.map(|_| ())
         }

@@ -1,5 +1,6 @@
 //! Labels of environments and clusters: saving, inheritance, audit events, and protection against escaping a policy.
 
+use crate::support::changes::over_rest;
 use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use governance::organization::labels::Labels;
 use governance::request::StateName;
@@ -7,8 +8,8 @@ use governance::wire::directory::{ClusterBody, EnvironmentBody, OrgRoleBody};
 use governance::wire::policies::BindBody;
 use governance::wire::requests::{OpenBody, TargetBody};
 use serde_json::json;
-use service::directory::Consent;
 use service::directory::{clusters, environments, org_roles};
+use service::policies::ChangeReason;
 use service::{bindings, policies, requests};
 
 fn labels(pairs: &[(&str, &str)]) -> Labels {
@@ -55,31 +56,39 @@ async fn labels_are_saved_audited_and_inherited_from_the_cluster() {
         di,
         cast.eu_1,
         cluster_with_labels(&[(" tier ", "critical"), ("region", "eu")]),
-        Consent::Implied,
+        &ChangeReason::default(),
     )
     .await;
-    assert_eq!(cluster.unwrap().labels, labels(&[("region", "eu"), ("tier", "critical")]));
+    assert_eq!(cluster.unwrap().view.labels, labels(&[("region", "eu"), ("tier", "critical")]));
     let saved = environments::update(
         system,
         di,
         cast.production,
         production_with_labels(&[("Tier", "standard")]),
-        Consent::Implied,
+        &ChangeReason::default(),
     )
     .await
-    .unwrap();
+    .unwrap()
+    .view;
     assert_eq!(saved, environments::show(system, &cast.el, cast.production).await.unwrap());
     assert_eq!((saved.labels, saved.inherited_labels), (labels(&[("Tier", "standard")]), labels(&[("region", "eu")])));
 
     let untold = EnvironmentBody { labels: None, ..production_with_labels(&[]) };
-    let kept = environments::update(system, di, cast.production, untold, Consent::Implied).await.unwrap();
+    let kept = environments::update(system, di, cast.production, untold, &ChangeReason::default()).await.unwrap().view;
     assert_eq!(kept.labels, labels(&[("Tier", "standard")]), "what is not said stays as it is");
-    let gone =
-        environments::update(system, di, cast.production, production_with_labels(&[]), Consent::Implied).await.unwrap();
+    let gone = environments::update(system, di, cast.production, production_with_labels(&[]), &ChangeReason::default())
+        .await
+        .unwrap()
+        .view;
     assert_eq!(gone.inherited_labels, labels(&[("region", "eu"), ("tier", "critical")]));
-    let refused =
-        environments::update(system, di, cast.production, production_with_labels(&[("tier", "")]), Consent::Implied)
-            .await;
+    let refused = environments::update(
+        system,
+        di,
+        cast.production,
+        production_with_labels(&[("tier", "")]),
+        &ChangeReason::default(),
+    )
+    .await;
     assert_eq!(field_error(refused, "labels"), "`tier` needs a value, such as `tier: yes`");
 
     let told = world.audit_lines(di).await;
@@ -108,7 +117,7 @@ async fn policy_applies_to_an_environment_that_gets_its_label_later() {
         labels: Some(labels(&[("tier", "Critical")])),
         ..EnvironmentBody::default()
     };
-    environments::update(&world.system, &cast.di, cast.staging, staging, Consent::Implied).await.unwrap();
+    environments::update(&world.system, &cast.di, cast.staging, staging, &ChangeReason::default()).await.unwrap();
     assert_eq!(deploy().await, StateName::Pending);
 }
 
@@ -119,7 +128,9 @@ async fn changing_labels_needs_policies_manage_if_a_policy_is_bound() {
     let role = OrgRoleBody { name: "operator".into(), permissions: vec!["resources.manage".into()] };
     org_roles::create(system, &cast.di, role, None).await.unwrap();
     let op = world.join(&cast.di, "op@example.com", &["operator"]).await;
-    clusters::update(system, &op, cast.eu_1, cluster_with_labels(&[("region", "eu")]), Consent::Implied).await.unwrap();
+    clusters::update(system, &op, cast.eu_1, cluster_with_labels(&[("region", "eu")]), &ChangeReason::default())
+        .await
+        .unwrap();
 
     let body = serde_json::from_value(json!({ "name": "Gate", "scope": "environment" })).unwrap();
     let policy = policies::create(system, &cast.di, &body, None).await.unwrap().id.to_string();
@@ -128,64 +139,59 @@ async fn changing_labels_needs_policies_manage_if_a_policy_is_bound() {
     let needs = "you need the permission policies.manage for that";
     assert_eq!(
         error_text(
-            environments::update(system, &op, cast.production, production_with_labels(&[("a", "b")]), Consent::Implied)
-                .await
+            environments::update(
+                system,
+                &op,
+                cast.production,
+                production_with_labels(&[("a", "b")]),
+                &ChangeReason::default()
+            )
+            .await
         ),
         needs
     );
     assert_eq!(
-        error_text(clusters::update(system, &op, cast.eu_1, cluster_with_labels(&[]), Consent::Implied).await),
+        error_text(clusters::update(system, &op, cast.eu_1, cluster_with_labels(&[]), &ChangeReason::default()).await),
         needs,
         "production runs there"
     );
-    clusters::update(system, &op, cast.eu_1, cluster_with_labels(&[("region", "eu")]), Consent::Implied).await.unwrap();
+    clusters::update(system, &op, cast.eu_1, cluster_with_labels(&[("region", "eu")]), &ChangeReason::default())
+        .await
+        .unwrap();
 }
 
 #[tokio::test]
 async fn changing_labels_cannot_escape_a_protected_policy() {
     let (world, cast) = world_with_cast().await;
     let (system, di) = (&world.system, &cast.di);
-    clusters::update(system, di, cast.eu_1, cluster_with_labels(&[("tier", "critical")]), Consent::Implied)
+    clusters::update(system, di, cast.eu_1, cluster_with_labels(&[("tier", "critical")]), &ChangeReason::default())
         .await
         .unwrap();
     bind_critical_tier_policy(&world, &cast).await;
 
-    let says = "after this change, Critical would no longer apply to api / production, and its policies are protected. \
-                Change that policy first";
-    assert_eq!(
-        error_text(
-            environments::update(
-                system,
-                di,
-                cast.production,
-                production_with_labels(&[("tier", "low")]),
-                Consent::Implied
-            )
-            .await
-        ),
-        says
-    );
-    let moved = EnvironmentBody { cluster: None, ..production_with_labels(&[]) };
-    assert_eq!(
-        error_text(environments::update(system, di, cast.production, moved.clone(), Consent::Implied).await),
-        says
-    );
-    assert_eq!(
-        error_text(clusters::update(system, di, cast.eu_1, cluster_with_labels(&[]), Consent::Implied).await),
-        says
-    );
+    let (program, reason) = (&over_rest(di), &ChangeReason::default());
+    let moved = EnvironmentBody { cluster: Some(String::new()), ..production_with_labels(&[]) };
+    let low = production_with_labels(&[("tier", "low")]);
+    for outcome in [
+        environments::update(system, program, cast.production, low, reason).await.unwrap().outcome,
+        environments::update(system, program, cast.production, moved.clone(), reason).await.unwrap().outcome,
+        clusters::update(system, program, cast.eu_1, cluster_with_labels(&[]), reason).await.unwrap().outcome,
+    ] {
+        assert!(matches!(outcome, governance::wire::policies::ChangeOutcome::Pending { .. }), "{outcome:?}");
+    }
+
     let own = EnvironmentBody { labels: Some(labels(&[("tier", "critical")])), ..moved.clone() };
-    environments::update(system, di, cast.production, own.clone(), Consent::Implied).await.unwrap();
+    environments::update(system, di, cast.production, own.clone(), &ChangeReason::default()).await.unwrap();
 
     // Deleting and recreating the resource doesn't escape the policy either.
-    environments::delete(system, di, cast.production).await.unwrap();
+    environments::delete(system, di, cast.production, "").await.unwrap();
     let anew = |body: EnvironmentBody| EnvironmentBody { project: "api".into(), ..body };
     assert_eq!(
         error_text(environments::create(system, di, anew(moved.clone()), None).await),
         "Critical protected the earlier environment production by its labels (tier: critical), and that policy is \
          protected from changes. Add these labels, or change that policy first"
     );
-    let renamed = environments::update(system, di, cast.staging, moved, Consent::Implied).await;
+    let renamed = environments::update(system, di, cast.staging, moved, &ChangeReason::default()).await;
     assert!(error_text(renamed).starts_with("Critical protected the earlier environment production"));
     environments::create(system, di, anew(own), None).await.unwrap();
     clusters::delete(system, di, cast.eu_1).await.unwrap();
@@ -199,26 +205,29 @@ async fn reusing_a_name_without_its_labels_cannot_escape_a_protected_policy() {
     let (world, cast) = world_with_cast().await;
     let (system, di) = (&world.system, &cast.di);
     let critically = [("tier", "critical")];
-    clusters::update(system, di, cast.eu_1, cluster_with_labels(&critically), Consent::Implied).await.unwrap();
+    clusters::update(system, di, cast.eu_1, cluster_with_labels(&critically), &ChangeReason::default()).await.unwrap();
     bind_critical_tier_policy(&world, &cast).await;
 
     let renamed = EnvironmentBody { name: "old".into(), ..production_with_labels(&[]) };
-    environments::update(system, di, cast.production, renamed, Consent::Implied).await.unwrap();
+    environments::update(system, di, cast.production, renamed, &ChangeReason::default()).await.unwrap();
     let says = "Critical protected the earlier environment production by its labels (tier: critical)";
     let bare = EnvironmentBody { cluster: None, ..production_with_labels(&[]) };
     let anew = EnvironmentBody { project: "api".into(), ..bare.clone() };
     let refused = error_text(environments::create(system, di, anew, None).await);
     assert!(refused.starts_with(says), "{refused}");
     let aliased = EnvironmentBody { name: "staging".into(), aliases: Some(vec!["production".into()]), ..bare };
-    let refused = error_text(environments::update(system, di, cast.staging, aliased, Consent::Implied).await);
+    let refused = error_text(environments::update(system, di, cast.staging, aliased, &ChangeReason::default()).await);
     assert!(refused.starts_with(says), "{refused}");
-    environments::update(system, di, cast.production, production_with_labels(&[]), Consent::Implied).await.unwrap();
+    environments::update(system, di, cast.production, production_with_labels(&[]), &ChangeReason::default())
+        .await
+        .unwrap();
 
     let renamed = ClusterBody { slug: "eu-2".into(), ..cluster_with_labels(&critically) };
-    clusters::update(system, di, cast.eu_1, renamed, Consent::Implied).await.unwrap();
+    clusters::update(system, di, cast.eu_1, renamed, &ChangeReason::default()).await.unwrap();
     let other = ClusterBody { slug: "eu-3".into(), ..cluster_with_labels(&[]) };
     let other = clusters::create(system, di, other, None).await.unwrap().id.into();
-    let refused = error_text(clusters::update(system, di, other, cluster_with_labels(&[]), Consent::Implied).await);
+    let refused =
+        error_text(clusters::update(system, di, other, cluster_with_labels(&[]), &ChangeReason::default()).await);
     assert!(refused.starts_with("Critical protected the earlier cluster eu-1"), "{refused}");
-    clusters::update(system, di, cast.eu_1, cluster_with_labels(&critically), Consent::Implied).await.unwrap();
+    clusters::update(system, di, cast.eu_1, cluster_with_labels(&critically), &ChangeReason::default()).await.unwrap();
 }

@@ -9,9 +9,9 @@ use governance::wire::Ref;
 use governance::wire::directory::{ClusterBody, EnvironmentBody, EnvironmentView, OrgRoleBody, ProjectBody, TeamBody};
 use governance::wire::policies::BindBody;
 use governance::wire::requests::{OpenBody, TargetBody};
-use service::directory::Consent;
 use service::directory::{clusters, environments, org_roles, projects, teams};
 use service::page::PageRequest;
+use service::policies::ChangeReason;
 use service::requests::{self, RequestQuery};
 use service::store::organization::resources;
 use service::{Caller, Error, bindings, policies};
@@ -56,8 +56,14 @@ async fn name_differing_only_in_case_or_normalization_is_a_duplicate() {
         field_error(policies::create(system, di, &gate(DECOMPOSED_NAME), None).await, "name"),
         "another policy has this name"
     );
-    let refused =
-        environments::update(system, di, cast.staging, environment_body(DECOMPOSED_NAME, None), Consent::Implied).await;
+    let refused = environments::update(
+        system,
+        di,
+        cast.staging,
+        environment_body(DECOMPOSED_NAME, None),
+        &ChangeReason::default(),
+    )
+    .await;
     assert_eq!(field_error(refused, "name"), "is the name of another environment of this project");
 }
 
@@ -96,8 +102,8 @@ async fn existing_environments_with_duplicate_names_stay_usable() {
     let says = field_error(open_deployment(&world, &cast.el, "api", "café").await, "target.environment");
     assert!(says.contains(&one.id.to_string()) && says.contains(&other.to_string()), "{says}");
     let kept = environment_body(DECOMPOSED_NAME, Some(&["review/login"]));
-    environments::update(&world.system, &cast.di, other, kept, Consent::Implied).await.unwrap();
-    environments::update(&world.system, &cast.di, other, environment_body("Bar", None), Consent::Implied)
+    environments::update(&world.system, &cast.di, other, kept, &ChangeReason::default()).await.unwrap();
+    environments::update(&world.system, &cast.di, other, environment_body("Bar", None), &ChangeReason::default())
         .await
         .unwrap();
     assert_eq!(open_deployment(&world, &cast.el, "api", "café").await.unwrap(), format!("api / {COMPOSED_NAME}"));
@@ -113,20 +119,29 @@ async fn request_target_is_resolved_by_alias() {
     let body = ProjectBody { slug: "api".into(), name: "API".into(), aliases: Some(vec!["acme/api".into()]) };
     assert_eq!(projects::update(system, di, cast.api, body).await.unwrap().aliases, ["acme/api"]);
     let named = environment_body("staging", Some(&["review/login", " ", "Review/Login", "STAGING"]));
-    let view = environments::update(system, di, cast.staging, named, Consent::Implied).await.unwrap();
+    let view = environments::update(system, di, cast.staging, named, &ChangeReason::default()).await.unwrap().view;
     assert_eq!(view.aliases, ["review/login"]);
     assert_eq!(environments::show(system, di, cast.staging).await.unwrap(), view);
     assert_eq!(open_deployment(&world, &cast.el, "Acme/API", "review/login").await.unwrap(), "api / staging");
 
     let filter = RequestQuery { environment: Some("REVIEW/login".into()), ..RequestQuery::default() };
     assert_eq!(requests::list(system, di, &filter, &PageRequest::default()).await.unwrap().items.len(), 1);
-    let view = environments::update(system, di, cast.staging, environment_body("staging", None), Consent::Implied)
-        .await
-        .unwrap();
+    let view =
+        environments::update(system, di, cast.staging, environment_body("staging", None), &ChangeReason::default())
+            .await
+            .unwrap()
+            .view;
     assert_eq!(view.aliases, ["review/login"], "a program that does not know other names leaves them");
-    let view = environments::update(system, di, cast.staging, environment_body("staging", Some(&[])), Consent::Implied)
-        .await
-        .unwrap();
+    let view = environments::update(
+        system,
+        di,
+        cast.staging,
+        environment_body("staging", Some(&[])),
+        &ChangeReason::default(),
+    )
+    .await
+    .unwrap()
+    .view;
     assert!(view.aliases.is_empty());
 }
 
@@ -134,9 +149,15 @@ async fn request_target_is_resolved_by_alias() {
 async fn alias_is_unique_and_cannot_be_used_to_escape_a_policy() {
     let (world, cast) = world_with_cast().await;
     let (system, di) = (&world.system, &cast.di);
-    environments::update(system, di, cast.staging, environment_body("staging", Some(&["prod/eu"])), Consent::Implied)
-        .await
-        .unwrap();
+    environments::update(
+        system,
+        di,
+        cast.staging,
+        environment_body("staging", Some(&["prod/eu"])),
+        &ChangeReason::default(),
+    )
+    .await
+    .unwrap();
     let refused =
         environments::create(system, di, environment_body("new", Some(&["PROD/eu", "Production"])), None).await;
     assert_eq!(field_error(refused, "aliases"), "“PROD/eu” is already used by another environment");
@@ -154,8 +175,14 @@ async fn alias_is_unique_and_cannot_be_used_to_escape_a_policy() {
     let role = OrgRoleBody { name: "operator".into(), permissions: vec!["resources.manage".into()] };
     org_roles::create(system, di, role, None).await.unwrap();
     let op = world.join(di, "op@example.com", &["operator"]).await;
-    let refused =
-        environments::update(system, &op, cast.staging, environment_body("staging", Some(&[])), Consent::Implied).await;
+    let refused = environments::update(
+        system,
+        &op,
+        cast.staging,
+        environment_body("staging", Some(&[])),
+        &ChangeReason::default(),
+    )
+    .await;
     assert_eq!(error_text(refused), "you need the permission policies.manage for that");
 }
 

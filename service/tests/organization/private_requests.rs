@@ -94,7 +94,7 @@ async fn grants_of_any_level_read_and_only_those_to_request_do_more() {
     assert!(!requests::overview(system, &cast.cy, id).await.unwrap().can_reveal_secrets);
 
     access["grants"][1]["environments"] = json!(["staging"]);
-    let refused = resource_access::set(system, &cast.di, cast.api.into(), &body(access), None).await;
+    let refused = resource_access::set(system, &cast.di, cast.api.into(), &body(access), &Default::default()).await;
     assert!(field_error(refused, "grants[1].environments").contains("level `request`"));
 }
 
@@ -215,7 +215,7 @@ async fn lost_access_hides_notifications_and_stops_queued_mail() {
     assert!(mails.contains("bo@example.com") && !mails.contains("cy@example.com"), "{mails}");
     assert_eq!([news(&cast.cy).await, news(&cast.bo).await], [(0, 0, 0), (1, 1, 1)]);
     set(system, &cast.di, cast.api, json!({ "mode": "open", "grants": [] })).await;
-    assert_eq!(news(&cast.cy).await, (0, 0, 0), "the bell has deleted what it skipped");
+    assert_eq!(news(&cast.cy).await, (0, 1, 0), "the bell has only that change, and deleted what it skipped");
 }
 
 #[tokio::test]

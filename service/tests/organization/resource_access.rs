@@ -1,5 +1,7 @@
 //! Restricted projects and clusters. Ana and Bo are in SRE, Bo and Cy in platform, and the owner Di in security.
 
+use crate::support::changes::Approved;
+use crate::support::changes::over_rest;
 use crate::support::{SampleOrganization, World, field_error, world_with_cast};
 use governance::authoring::analysis::ApprovalNeed;
 use governance::authoring::impact::Impact;
@@ -9,9 +11,9 @@ use governance::wire::requests::RequestView;
 use governance::{Refusal, StateName};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
-use service::directory::Consent;
 use service::directory::{environments, teams};
 use service::page::PageRequest;
+use service::policies::ChangeReason;
 use service::requests::RequestQuery;
 use service::{
     Caller, Error, System, bindings, break_glass, delegations, policies, requests, resource_access, simulations,
@@ -29,9 +31,18 @@ pub fn restricted_to(teams: &[&str]) -> Value {
 /// Sets the access, and returns the impact that had to be confirmed.
 pub async fn set(system: &System, admin: &Caller, resource: impl Into<Resource>, access: Value) -> Impact {
     let (resource, access) = (resource.into(), &body(access));
-    match resource_access::set(system, admin, resource, access, None).await {
+    match resource_access::set(system, admin, resource, access, &Default::default()).approved(system, admin).await {
         Err(Error::Unconfirmed(impact)) => {
-            resource_access::set(system, admin, resource, access, Some(impact.digest())).await.unwrap();
+            resource_access::set(
+                system,
+                admin,
+                resource,
+                access,
+                &service::policies::ChangeReason::new("", Some(impact.digest())),
+            )
+            .approved(system, admin)
+            .await
+            .unwrap();
             impact
         }
         result => result.map(|_| Impact::default()).unwrap(),
@@ -45,7 +56,7 @@ pub async fn world_with(mut policy: Value) -> (World, SampleOrganization) {
         (json!("Gate"), json!("environment"), json!(["release.deploy"]));
     policies::create(&world.system, &cast.di, &body(policy), None).await.unwrap();
     let binding = body(json!({ "policy": "Gate", "environment": "api/production" }));
-    bindings::bind(&world.system, &cast.di, &binding, "", None).await.unwrap();
+    bindings::bind(&world.system, &over_rest(&cast.di), &binding, "", None).await.unwrap();
     (world, cast)
 }
 
@@ -205,7 +216,10 @@ async fn approvals_do_not_follow_an_environment_to_a_restricted_cluster() {
 
     let eu_2 = world.create_cluster(&cast.di, "eu-2", None).await;
     let moved = body(json!({ "project": "api", "name": "production", "cluster": "eu-2" }));
-    environments::update(system, &cast.di, cast.production, moved, Consent::Implied).await.unwrap();
+    environments::update(system, &over_rest(&cast.di), cast.production, moved, &ChangeReason::default())
+        .approved(system, &cast.di)
+        .await
+        .unwrap();
     assert!(requests::show_with_context(system, &cast.bo, pending.id).await.unwrap().context.warnings.is_empty());
 
     set(system, &cast.di, eu_2, restricted_to(&["SRE"])).await;
@@ -305,7 +319,7 @@ async fn deleting_opens_nothing() {
     let mut access = restricted_to(&["SRE", "platform"]);
     access["grants"][1]["environments"] = json!(["staging"]);
     set(system, &cast.di, cast.api, access).await;
-    environments::delete(system, &cast.di, cast.staging).await.unwrap();
+    environments::delete(system, &cast.di, cast.staging, "").await.unwrap();
     teams::delete(system, &cast.di, cast.sre, None).await.unwrap();
     assert_eq!(resource_access::show(system, &cast.el, cast.api.into()).await.unwrap(), body(restricted_to(&[])));
     assert!(violation(deploy(system, &cast.bo, "production").await).contains("no team can request"));
@@ -332,7 +346,7 @@ async fn break_glass_records_a_restricted_cluster_that_the_environment_moved_to(
     start_session_for_commands(system, &cast.di).await;
     let request = open(system, &cast.di, "command.execute", json!({ "environment": "api/production" })).await.unwrap();
     let moved = body(json!({ "project": "api", "name": "production", "cluster": "eu-2" }));
-    environments::update(system, &cast.di, cast.production, moved, Consent::Implied).await.unwrap();
+    environments::update(system, &cast.di, cast.production, moved, &ChangeReason::default()).await.unwrap();
     claim(system, &cast.di, &request).await.unwrap();
     let bypass = requests::show(system, &cast.di, request.id).await.unwrap().bypass;
     assert!(json!(bypass).to_string().contains("cluster eu-2 is restricted"), "{bypass:?}");
@@ -365,11 +379,13 @@ async fn bad_grants_name_their_field() {
         let mut access = restricted_to(&["SRE", "SRE"]);
         access["grants"][1] = grant;
         access["grants"][1]["level"] = json!("request");
-        let result = resource_access::set(&world.system, &cast.di, cast.api.into(), &body(access), None).await;
+        let result =
+            resource_access::set(&world.system, &cast.di, cast.api.into(), &body(access), &Default::default()).await;
         assert!(field_error(result, field).contains(says), "{field}");
     }
     let by_member =
-        resource_access::set(&world.system, &cast.ana, cast.api.into(), &body(restricted_to(&[])), None).await;
+        resource_access::set(&world.system, &cast.ana, cast.api.into(), &body(restricted_to(&[])), &Default::default())
+            .await;
     assert!(matches!(by_member, Err(Error::Forbidden(_))));
 }
 

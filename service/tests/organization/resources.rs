@@ -6,8 +6,8 @@ use governance::request::Verdict;
 use governance::wire::directory::{ClusterBody, EnvironmentBody, MemberBody, OrgRoleBody, ProjectBody};
 use governance::wire::policies::{BindBody, ChangeOutcome};
 use governance::wire::requests::{OpenBody, ReviewBody, TargetBody};
-use service::directory::Consent;
 use service::directory::{clusters, environments, members, org_roles, projects};
+use service::policies::ChangeReason;
 use service::{Caller, Error, bindings, policies, requests};
 
 fn project_body(slug: &str) -> ProjectBody {
@@ -53,14 +53,23 @@ async fn resource_updates_are_saved_and_audited() {
     let op = add_operator(&world, &cast).await;
     let changed = projects::update(system, &op, cast.api, project_body("api-2")).await.unwrap();
     assert_eq!(changed, projects::show(system, &op, cast.api).await.unwrap());
-    let changed =
-        environments::update(system, &op, cast.staging, environment_body("", "Stage", Some("eu-1")), Consent::Implied)
-            .await
-            .unwrap();
+    let changed = environments::update(
+        system,
+        &op,
+        cast.staging,
+        environment_body("", "Stage", Some("eu-1")),
+        &ChangeReason::default(),
+    )
+    .await
+    .unwrap()
+    .view;
     assert_eq!(changed, environments::show(system, &op, cast.staging).await.unwrap());
-    let changed = clusters::update(system, &op, cast.eu_1, cluster_body("eu-2", None), Consent::Implied).await.unwrap();
+    let changed = clusters::update(system, &op, cast.eu_1, cluster_body("eu-2", None), &ChangeReason::default())
+        .await
+        .unwrap()
+        .view;
     assert_eq!(changed, clusters::show(system, &op, cast.eu_1).await.unwrap());
-    clusters::update(system, &op, cast.eu_1, cluster_body("eu-2", None), Consent::Implied).await.unwrap();
+    clusters::update(system, &op, cast.eu_1, cluster_body("eu-2", None), &ChangeReason::default()).await.unwrap();
     let told = world.audit_lines(&cast.di).await;
     assert_eq!(
         told[told.len() - 3..],
@@ -85,14 +94,15 @@ async fn changing_resources_needs_resources_manage() {
     assert_eq!(error_text(environments::create(system, bo, environment_body("api", "x", None), None).await), needs);
     assert_eq!(
         error_text(
-            environments::update(system, bo, cast.staging, environment_body("", "x", None), Consent::Implied).await
+            environments::update(system, bo, cast.staging, environment_body("", "x", None), &ChangeReason::default())
+                .await
         ),
         needs
     );
-    assert_eq!(error_text(environments::delete(system, bo, cast.staging).await), needs);
+    assert_eq!(error_text(environments::delete(system, bo, cast.staging, "").await), needs);
     assert_eq!(error_text(clusters::create(system, bo, cluster_body("x", None), None).await), needs);
     assert_eq!(
-        error_text(clusters::update(system, bo, cast.eu_1, cluster_body("x", None), Consent::Implied).await),
+        error_text(clusters::update(system, bo, cast.eu_1, cluster_body("x", None), &ChangeReason::default()).await),
         needs
     );
     assert_eq!(error_text(clusters::delete(system, bo, cast.eu_1).await), needs);
@@ -153,7 +163,7 @@ async fn an_environment_stays_in_its_project() {
         &cast.di,
         cast.staging,
         environment_body("web", "staging", None),
-        Consent::Implied,
+        &ChangeReason::default(),
     )
     .await;
     assert_eq!(field_error(moved, "project"), "an environment can't move to another project");
@@ -164,10 +174,10 @@ async fn only_an_unbound_environment_can_be_deleted_which_frees_its_name() {
     let (world, cast) = world_with_cast().await;
     let system = &world.system;
     bind_new_policy(&world, &cast, "environment", BoundResource::Environment(cast.staging)).await;
-    let refused = environments::delete(system, &cast.di, cast.staging).await;
+    let refused = environments::delete(system, &cast.di, cast.staging, "").await;
     assert_eq!(error_text(refused), "a policy is bound to api / staging. Unbind it first");
     unbind_all(&world, &cast).await;
-    environments::delete(system, &cast.di, cast.staging).await.unwrap();
+    environments::delete(system, &cast.di, cast.staging, "").await.unwrap();
     assert_eq!(error_text(environments::show(system, &cast.di, cast.staging).await), "environment not found");
     world.create_environment(&cast.di, "api", "staging", None).await;
 }
@@ -176,7 +186,7 @@ async fn only_an_unbound_environment_can_be_deleted_which_frees_its_name() {
 async fn a_frozen_environment_is_not_deleted() {
     let (world, cast) = world_with_cast().await;
     requests::gated::freeze(&world.system, &cast.di, cast.staging, "Christmas").await.unwrap();
-    let refused = environments::delete(&world.system, &cast.di, cast.staging).await;
+    let refused = environments::delete(&world.system, &cast.di, cast.staging, "").await;
     assert_eq!(error_text(refused), "staging is frozen. Unfreeze it first");
 }
 
@@ -186,9 +196,15 @@ async fn only_a_cluster_without_environments_or_bindings_can_be_deleted() {
     let system = &world.system;
     let refused = clusters::delete(system, &cast.di, cast.eu_1).await;
     assert_eq!(error_text(refused), "eu-1 hosts 1 environment. Move it first");
-    environments::update(system, &cast.di, cast.production, environment_body("", "production", None), Consent::Implied)
-        .await
-        .unwrap();
+    environments::update(
+        system,
+        &cast.di,
+        cast.production,
+        environment_body("", "production", None),
+        &ChangeReason::default(),
+    )
+    .await
+    .unwrap();
     bind_new_policy(&world, &cast, "cluster", BoundResource::Cluster(cast.eu_1)).await;
     assert_eq!(
         error_text(clusters::delete(system, &cast.di, cast.eu_1).await),
@@ -246,11 +262,12 @@ async fn moving_an_environment_out_of_a_policy_needs_policies_manage() {
         };
         bind_new_policy(&world, &cast, scope, at).await;
         let system = &world.system;
-        let change = async |body| environments::update(system, &op, cast.production, body, Consent::Implied).await;
+        let change =
+            async |body| environments::update(system, &op, cast.production, body, &ChangeReason::default()).await;
         for refused in [
             change(environment_body("", "prod", Some("eu-1"))).await.map(|_| ()),
             change(environment_body("", "production", None)).await.map(|_| ()),
-            environments::delete(system, &op, cast.production).await,
+            environments::delete(system, &op, cast.production, "").await.map(drop),
         ] {
             assert_eq!(error_text(refused), "you need the permission policies.manage for that", "{scope}");
         }
@@ -271,14 +288,15 @@ async fn moving_a_cluster_out_of_a_policy_needs_policies_manage() {
         bind_new_policy(&world, &cast, scope, at).await;
         let system = &world.system;
         for refused in [
-            clusters::update(system, &op, cast.eu_1, cluster_body("eu-1", None), Consent::Implied).await.map(|_| ()),
+            clusters::update(system, &op, cast.eu_1, cluster_body("eu-1", None), &ChangeReason::default())
+                .await
+                .map(|_| ()),
             clusters::delete(system, &op, cast.eu_1).await,
         ] {
             assert_eq!(error_text(refused), "you need the permission policies.manage for that", "{scope}");
         }
-        clusters::update(system, &op, cast.eu_1, cluster_body("eu-9", Some("production")), Consent::Implied)
-            .await
-            .unwrap();
+        let renamed = ClusterBody { aliases: Some(vec!["eu-1".into()]), ..cluster_body("eu-9", Some("production")) };
+        clusters::update(system, &op, cast.eu_1, renamed, &ChangeReason::default()).await.unwrap();
     }
 }
 
@@ -292,13 +310,13 @@ async fn another_organizations_resources_are_not_found() {
     assert_eq!(error_text(environments::show(system, &zoe, cast.staging).await), "environment not found");
     let body = environment_body("", "x", None);
     assert_eq!(
-        error_text(environments::update(system, &zoe, cast.staging, body, Consent::Implied).await),
+        error_text(environments::update(system, &zoe, cast.staging, body, &ChangeReason::default()).await),
         "environment not found"
     );
-    assert_eq!(error_text(environments::delete(system, &zoe, cast.staging).await), "environment not found");
+    assert_eq!(error_text(environments::delete(system, &zoe, cast.staging, "").await), "environment not found");
     assert_eq!(error_text(clusters::show(system, &zoe, cast.eu_1).await), "cluster not found");
     assert_eq!(
-        error_text(clusters::update(system, &zoe, cast.eu_1, cluster_body("x", None), Consent::Implied).await),
+        error_text(clusters::update(system, &zoe, cast.eu_1, cluster_body("x", None), &ChangeReason::default()).await),
         "cluster not found"
     );
     assert_eq!(error_text(clusters::delete(system, &zoe, cast.eu_1).await), "cluster not found");

@@ -1,6 +1,7 @@
 //! Executors: which requests they get, and how executions are leased, sent, retried and completed.
 
 use crate::break_glass::one_hour_session;
+use crate::support::changes::Approved;
 use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use chrono::TimeDelta;
 use governance::delivery::execution::{ExecutionState as S, Report};
@@ -416,7 +417,7 @@ async fn execution_stopped_by_a_new_policy_must_be_resumed_manually() {
     assert_eq!(unread_notification_sentences(&world, &cast.el).await, [says]);
     assert!(lease_due_executions(&world).await.is_empty());
     assert_eq!(unread_notification_sentences(&world, &cast.el).await.len(), 1, "it is not tried again");
-    policies::archive(&world.system, &cast.di, policy.id, "").await.unwrap();
+    policies::archive(&world.system, &cast.di, policy.id, "").approved(&world.system, &cast.di).await.unwrap();
     assert!(lease_due_executions(&world).await.is_empty(), "nothing goes on by itself");
     assert!(matches!(
         requests::resume(&world.system, &cast.bo, request.id).await,

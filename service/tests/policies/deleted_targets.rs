@@ -57,7 +57,7 @@ impl Protected {
     }
 
     async fn delete_production(&self) {
-        environments::delete(&self.world.system, &self.cast.di, self.cast.production).await.unwrap();
+        environments::delete(&self.world.system, &self.cast.di, self.cast.production, "").await.unwrap();
     }
 
     async fn delete_cluster(&self) {
@@ -111,8 +111,9 @@ async fn deleting_production_allows_no_change_of_an_action_or_the_time_zone_that
         actions::change(system, di, "db.migrate".parse().unwrap(), &migration(&["environment", "project"])).await;
     assert!(error_text(widened).contains("At night"));
     let settings = json!({ "name": "Acme", "timezone": "Asia/Tokyo", "requestTtlHours": 168, "approvalTtlHours": 24 });
-    let moved = organization::update(system, di, body(settings)).await;
-    assert!(error_text(moved).contains("At night"));
+    let moved = organization::update(system, di, body(settings), "").await;
+    let shown = setup.show(pending(moved.unwrap().outcome)).await;
+    assert!(shown.policies.iter().any(|policy| policy.name == "At night"));
 }
 
 #[tokio::test]
@@ -125,7 +126,7 @@ async fn the_operator_finds_a_lockout_at_a_deleted_target() {
         setup.world.deactivate(&cast.di, member.member).await;
     }
     let locking = policies::find_locking_policies(&setup.world.system, None).await.unwrap();
-    assert_eq!(Vec::from_iter(locking.iter().map(|policy| policy.name.as_str())), ["Guard"]);
+    assert_eq!(Vec::from_iter(locking.iter().map(|policy| policy.name.as_str())), ["Gate", "Guard"]);
 }
 
 #[tokio::test]
@@ -133,7 +134,7 @@ async fn a_change_that_only_affects_deleted_targets_stays_open_with_its_policies
     let setup = Protected::new().await;
     let (system, cast) = (&setup.world.system, &setup.cast);
     // Production is then the change's own target.
-    environments::delete(system, &cast.di, cast.staging).await.unwrap();
+    environments::delete(system, &cast.di, cast.staging, "").await.unwrap();
     let change = setup.archive_gate().await;
     assert_eq!(setup.show(change).await.target.name, "api / production");
 
@@ -141,17 +142,17 @@ async fn a_change_that_only_affects_deleted_targets_stays_open_with_its_policies
     setup.delete_cluster().await;
     let shown = setup.show(change).await;
     assert_eq!(shown.state, StateName::Pending);
-    assert_eq!(shown.policies[0].name, "Guard");
+    assert_eq!(shown.policies[1].name, "Guard");
 
     // A new version of the guard must not drop it from the request.
-    let guard = TemplateId(shown.policies[0].id);
+    let guard = TemplateId(shown.policies[1].id);
     let mut policy = production_policy("Guard", "environment.policy_update");
     policy["description"] = "Reworded".into();
     let version = body(json!({ "baseVersion": 1, "policy": policy }));
     let saved = policies::save(system, &cast.di, guard, &version, None).await.unwrap().outcome;
     setup.review(pending(saved.unwrap()), Verdict::Approve).await;
     let reevaluated = requests::reevaluate(system, &cast.di, change).await.unwrap();
-    assert_eq!((reevaluated.state, reevaluated.policies[0].version), (StateName::Pending, 2));
+    assert_eq!((reevaluated.state, reevaluated.policies[1].version), (StateName::Pending, 2));
 
     assert_eq!(setup.review(change, Verdict::Approve).await.state, StateName::Succeeded);
 }
@@ -228,7 +229,7 @@ async fn the_preview_the_simulator_and_coverage_count_a_deleted_environment() {
     let policy = production_policy("Keep", "project.delete");
     let policy = policies::create(system, di, &body(policy), None).await.unwrap().id;
     bindings::bind(system, di, &body(json!({ "policy": policy, "organization": true })), "", None).await.unwrap();
-    environments::delete(system, di, cast.production).await.unwrap();
+    environments::delete(system, di, cast.production, "").await.unwrap();
 
     let target = json!({ "project": "api" });
     let preview = requests::preview(system, di, "project.delete", &body(target.clone()), "", &OptionsBody::default())

@@ -22,7 +22,7 @@ fn off_hours_preset() -> PolicyBody {
 
 /// Returns the off-hours preset without its excepted actions, so that it covers every action.
 fn off_hours_for_all_actions() -> PolicyBody {
-    PolicyBody { except_actions: Vec::new(), ..off_hours_preset() }
+    PolicyBody { except_actions: Some(Vec::new()), ..off_hours_preset() }
 }
 
 /// Creates the policy, and returns it with a body that binds it to the organization.

@@ -63,7 +63,7 @@ async fn a_form_that_is_sent_twice_creates_one_policy() {
 async fn unconfirmed_or_invalid_policy_creation_is_rolled_back() {
     let (world, di) = world_with_sole_owner().await;
     let system = &world.system;
-    let everything = PolicyBody { except_actions: Vec::new(), ..new_production_policy().body };
+    let everything = PolicyBody { except_actions: Some(Vec::new()), ..new_production_policy().body };
     let mut locking = NewPolicy { body: everything, ..new_production_policy() };
     locking.body.conditions.environments.clear();
     let refused = create_bound(system, &di, &locking, "", None).await;
@@ -83,7 +83,7 @@ async fn unconfirmed_or_invalid_policy_creation_is_rolled_back() {
 async fn policy_that_locks_out_its_owner_is_created_after_confirmation() {
     let (world, di) = world_with_sole_owner().await;
     let mut locking = NewPolicy {
-        body: PolicyBody { except_actions: Vec::new(), ..new_production_policy().body },
+        body: PolicyBody { except_actions: Some(Vec::new()), ..new_production_policy().body },
         ..new_production_policy()
     };
     locking.body.conditions.environments.clear();
@@ -126,7 +126,12 @@ async fn production_policy_is_reported_if_it_misses_a_new_environment() {
     let project = ProjectBody { slug: "web".into(), name: "Web".into(), aliases: None };
     projects::create(&world.system, &di, &projects::NewProject::new(project, Vec::new()), None).await.unwrap();
     for (name, missing) in [("prod-us", &["Production Deploy Gate"][..]), ("Production", &[]), ("pre-prod", &[])] {
-        let body = EnvironmentBody { project: "web".into(), name: name.into(), ..EnvironmentBody::default() };
+        let body = EnvironmentBody {
+            project: "web".into(),
+            name: name.into(),
+            counts_as: Some(String::new()),
+            ..EnvironmentBody::default()
+        };
         let environment = environments::create(&world.system, &di, body, None).await.unwrap();
         assert_eq!(production::policies_missing(&world.system, &di, &environment).await.unwrap(), missing, "{name}");
     }

@@ -33,7 +33,11 @@ async fn world_with_protected_policies() -> (World, SampleOrganization) {
 
 async fn list_pending_changes(world: &World, caller: &Caller) -> Vec<(TemplateId, u64, String)> {
     let pending = policies::pending_changes(&world.system, caller).await.unwrap();
-    pending.into_iter().map(|change| (change.policy, change.number, change.description)).collect()
+    let line = |change: policies::PendingChange| match change.subject {
+        policies::ChangeSubject::Policy(policy) => (policy, change.number, change.description),
+        other => panic!("{other:?}"),
+    };
+    pending.into_iter().map(line).collect()
 }
 
 #[tokio::test]

@@ -1,5 +1,7 @@
 //! Changes to the policies that apply to an environment can themselves require approval, at every scope.
 
+use crate::support::changes::assert_cancelled;
+use crate::support::changes::over_rest;
 use crate::support::{SampleOrganization, World, error_text, world_with_cast};
 use governance::authoring::policy_file::PolicyFile;
 use governance::event::EventKind;
@@ -11,8 +13,8 @@ use governance::wire::directory::{ClusterBody, EnvironmentBody, OrganizationBody
 use governance::wire::policies::{BindBody, ChangeOutcome, VersionBody};
 use governance::wire::requests::{OpenBody, ReviewBody, TargetBody};
 use governance::{Mode, Refusal};
-use service::directory::Consent;
 use service::directory::{clusters, environments, organization};
+use service::policies::ChangeReason;
 use service::policies::files;
 use service::requests;
 use service::{Caller, Error, Idempotency, audit, bindings, page::PageRequest, policies};
@@ -83,7 +85,7 @@ async fn new_version_of_project_policy_needs_approval_from_its_environments() {
     let request = expect_pending(saved.outcome);
     let view = requests::show(system, &cast.ana, request).await.unwrap();
     assert_eq!((view.target.name.as_str(), view.reason.as_str()), ("api", "stricter"));
-    assert_eq!(view.policies.iter().map(|policy| policy.name.as_str()).collect::<Vec<_>>(), ["Guard"]);
+    assert_eq!(view.policies.iter().map(|policy| policy.name.as_str()).collect::<Vec<_>>(), ["Gate", "Guard"]);
 
     let done = requests::review(system, &cast.ana, request, approval_body()).await.unwrap();
     assert_eq!(done.state, StateName::Succeeded);
@@ -95,7 +97,7 @@ async fn new_version_of_project_policy_needs_approval_from_its_environments() {
 }
 
 #[tokio::test]
-async fn pending_version_fails_with_a_reason_if_the_policy_is_archived() {
+async fn pending_version_is_cancelled_with_a_reason_if_the_policy_is_archived() {
     let (world, cast, gate) = world_with_protected_policies().await;
     let system = &world.system;
     let first = expect_pending(
@@ -105,14 +107,12 @@ async fn pending_version_fails_with_a_reason_if_the_policy_is_archived() {
     let ChangeOutcome::Pending { request: second, .. } = archive else { panic!("{archive:?}") };
     requests::review(system, &cast.ana, second, approval_body()).await.unwrap();
     assert!(policies::show(system, &cast.di, gate).await.unwrap().archived);
-    let view = requests::review(system, &cast.ana, first, approval_body()).await.unwrap();
-    assert_eq!(view.state, StateName::Failed);
-    assert_eq!(view.claim.unwrap().detail, "No longer possible: the policy no longer exists.");
+    assert_cancelled(&world.system, &cast.di, first, "the policy no longer exists").await;
     assert_eq!(error_text(policies::archive(system, &cast.di, gate, "").await), "this policy is already archived");
 }
 
 #[tokio::test]
-async fn approved_change_fails_if_it_now_affects_another_protected_environment() {
+async fn pending_change_is_cancelled_if_it_now_affects_another_protected_environment() {
     let (world, cast, _) = world_with_protected_policies().await;
     let system = &world.system;
     // The policy is bound only to staging, which doesn't protect policy changes yet.
@@ -127,9 +127,7 @@ async fn approved_change_fails_if_it_now_affects_another_protected_environment()
     let (_, second) = bindings::bind(system, &cast.di, &also, "", None).await.unwrap();
     requests::review(system, &cast.ana, expect_pending(Some(second)), approval_body()).await.unwrap();
 
-    let view = requests::review(system, &cast.ana, request, approval_body()).await.unwrap();
-    assert_eq!(view.state, StateName::Failed);
-    assert!(view.claim.unwrap().detail.contains("the policies of api / production, which"), "it says where");
+    assert_cancelled(&world.system, &cast.di, request, "it now also needs the approvals of Guard").await;
     assert_eq!(policies::show(system, &cast.di, narrow).await.unwrap().version, 1);
 }
 
@@ -219,7 +217,7 @@ async fn admin_can_reevaluate_a_pending_request_under_a_newer_version() {
 }
 
 #[tokio::test]
-async fn pending_binding_fails_if_the_policy_gets_a_new_version() {
+async fn pending_binding_is_cancelled_if_the_policy_gets_a_new_version() {
     let (world, cast, _) = world_with_protected_policies().await;
     let system = &world.system;
     let strict = one_approval_policy("New gate", "environment", &["release.deploy"]);
@@ -231,9 +229,7 @@ async fn pending_binding_fails_if_the_policy_gets_a_new_version() {
     let weaker = PolicyBody { requester_can_approve: true, ..strict };
     let saved = policies::save(system, &cast.di, policy, &version_body(1, weaker), None).await.unwrap();
     assert_eq!(saved.outcome, Some(ChangeOutcome::Done { request: None }));
-    let view = requests::review(system, &cast.ana, request, approval_body()).await.unwrap();
-    assert_eq!(view.state, StateName::Failed);
-    assert!(view.claim.unwrap().detail.contains("now has version 2"));
+    assert_cancelled(&world.system, &cast.di, request, "now has version 2").await;
 }
 
 #[tokio::test]
@@ -261,28 +257,27 @@ async fn renames_and_time_zone_changes_cannot_escape_a_protected_policy() {
         approval_ttl_hours: 24,
         ..OrganizationBody::default()
     };
-    let update = environments::update(system, &cast.di, cast.production, rename("prod"), Consent::Implied).await;
-    assert_eq!(update.unwrap().name, "prod", "nothing protects changes of policies yet");
-    environments::update(system, &cast.di, cast.production, rename("production"), Consent::Implied).await.unwrap();
-    organization::update(system, &cast.di, settings("Europe/Istanbul")).await.unwrap();
-
-    create_and_bind(
-        &world,
-        &cast.di,
-        one_approval_policy("Guard", "organization", &["environment.policy_update"]),
-        everywhere(),
-    )
-    .await;
-    let refused =
-        error_text(environments::update(system, &cast.di, cast.production, rename("prod"), Consent::Implied).await);
-    assert!(refused.starts_with("after this change, By name would no longer apply to api / production"), "{refused}");
-    let refused = error_text(organization::update(system, &cast.di, settings("Pacific/Auckland")).await);
-    assert!(refused.starts_with("By name uses the organization's time zone"), "{refused}");
-    let label = ClusterBody { slug: "eu-1".into(), name: "EU".into(), environment: None, aliases: None, labels: None };
-    let refused = error_text(clusters::update(system, &cast.di, cast.eu_1, label, Consent::Implied).await);
-    assert!(refused.starts_with("after this change, By name would no longer apply to eu-1"), "{refused}");
-    let longer = OrganizationBody { request_ttl_hours: 48, ..settings("Europe/Istanbul") };
-    organization::update(system, &cast.di, longer).await.unwrap();
+    let reason = &ChangeReason::default();
+    let label = ClusterBody {
+        slug: "eu-2".into(),
+        name: "EU".into(),
+        environment: Some(String::new()),
+        aliases: None,
+        labels: None,
+    };
+    for outcome in [
+        environments::update(system, &over_rest(&cast.di), cast.production, rename("prod"), reason)
+            .await
+            .unwrap()
+            .outcome,
+        organization::update(system, &cast.di, settings("Pacific/Auckland"), "").await.unwrap().outcome,
+        clusters::update(system, &over_rest(&cast.di), cast.eu_1, label, reason).await.unwrap().outcome,
+    ] {
+        assert!(matches!(outcome, ChangeOutcome::Pending { .. }), "{outcome:?}");
+    }
+    let longer = OrganizationBody { request_ttl_hours: 48, ..settings("UTC") };
+    let saved = organization::update(system, &cast.di, longer, "").await.unwrap();
+    assert_eq!(saved.outcome, ChangeOutcome::Done { request: None });
 }
 
 #[tokio::test]

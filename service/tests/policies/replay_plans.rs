@@ -52,7 +52,7 @@ async fn wait_times_use_latest_approvals_and_rejections_despite_a_clock_jump() {
         organization: cast.organization,
         requesters: &[cast.el.member],
         targets: &[Target { project: Some(cast.api), ..Target::ORGANIZATION }],
-        matched: &[PolicyMatch { policy, bindings: Vec::new(), mode: Mode::Enforce }],
+        matched: &[PolicyMatch { policy, bindings: Vec::new(), mode: Mode::Enforce, is_guard: false }],
         count: 1_200,
         is_pending: |_| false,
         until: noon(),

@@ -1,6 +1,7 @@
 //! Simulations and replays, which report their results without writing anything.
 
 use crate::history::History;
+use crate::support::changes::Approved;
 use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use chrono::TimeDelta;
 use governance::StateName;
@@ -197,7 +198,7 @@ async fn request_that_lost_all_policies_in_a_reevaluation_counts_as_needing_no_a
     let mut elsewhere = production_gate_body();
     elsewhere.conditions.environments = vec!["staging".into()];
     let body = VersionBody { base_version: None, policy: elsewhere, reason: String::new(), confirm: None };
-    policies::save(&world.system, &cast.di, policy, &body, None).await.unwrap();
+    policies::save(&world.system, &cast.di, policy, &body, None).approved(&world.system, &cast.di).await.unwrap();
     requests::reevaluate(&world.system, &cast.di, request.id).await.unwrap();
     assert_eq!(counts().await, (1, 0));
 }
@@ -216,7 +217,7 @@ async fn replay_reads_each_request_once_across_several_batches() {
     drop(tx);
     let frozen: &Policy = facts.policies.policy(policy).unwrap();
     let bindings = facts.policies.bindings.clone();
-    let matched = [PolicyMatch { policy: frozen.clone(), bindings, mode: Mode::Enforce }];
+    let matched = [PolicyMatch { policy: frozen.clone(), bindings, mode: Mode::Enforce, is_guard: false }];
     let target =
         governance::Target { project: Some(cast.api), environment: Some(cast.production), ..Default::default() };
     let requesters = [cast.el.member, cast.ana.member];

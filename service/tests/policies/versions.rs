@@ -1,5 +1,6 @@
 //! Policy versions (history, comparison and restoring), and the findings of policy analysis.
 
+use crate::support::changes::Approved;
 use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use governance::authoring::analysis::{Change, PolicyFlaw};
 use governance::ids::TemplateId;
@@ -25,7 +26,7 @@ async fn save_version(
     policy: PolicyBody,
 ) -> policies::PolicySaveResult {
     let body = VersionBody { base_version: None, policy, reason: String::new(), confirm: None };
-    policies::save(&world.system, &cast.di, id, &body, None).await.unwrap()
+    policies::save(&world.system, &cast.di, id, &body, None).approved(&world.system, &cast.di).await.unwrap()
 }
 
 /// Creates an unbound policy with three versions, which need 2, 1 and 3 approvals.
@@ -123,7 +124,7 @@ async fn pending_requests_under_an_older_version_are_counted_until_they_are_re_e
 
     save_version(&world, &cast, id, policy_requiring(3)).await;
     assert_eq!(count().await, 2);
-    policies::archive(system, &cast.di, id, "").await.unwrap();
+    policies::archive(system, &cast.di, id, "").approved(system, &cast.di).await.unwrap();
     assert_eq!(count().await, 0, "an archived policy has no version to move to");
 }
 
@@ -305,7 +306,7 @@ async fn findings_ignore_archived_policies() {
     let lax = policies::create(&world.system, &cast.di, &lax, None).await.unwrap().id;
     bind(&world, &cast, lax, "api/production").await;
     assert_eq!(found().await, [(PolicyFlaw::Shadowed, lax.0)]);
-    policies::archive(&world.system, &cast.di, id, "").await.unwrap();
+    policies::archive(&world.system, &cast.di, id, "").approved(&world.system, &cast.di).await.unwrap();
     assert_eq!(found().await, []);
     let token = world.token(&cast.di, &["requests.open"]).await;
     assert!(error_text(policies::findings(&world.system, &token).await).contains("requests.read"));

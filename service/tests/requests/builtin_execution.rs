@@ -1,6 +1,7 @@
 //! Actions that Countersign runs itself are validated again on approval, because the target can change while the
 //! request is pending.
 
+use crate::support::changes::assert_cancelled;
 use crate::support::{SampleOrganization, World, world_with_cast};
 use governance::ids::RequestId;
 use governance::policy::PolicyBody;
@@ -82,7 +83,7 @@ async fn pending_project_deletion_fails_if_an_environment_gets_frozen() {
 }
 
 #[tokio::test]
-async fn pending_binding_fails_if_the_policy_scope_changes() {
+async fn pending_binding_is_cancelled_if_the_policy_scope_changes() {
     let (world, cast) = world_requiring_approval_for(&["environment.policy_update"]).await;
     let system = &world.system;
     let body = json!({ "name": "Gate", "scope": "environment", "quorum": { "minApprovals": 2 } });
@@ -94,7 +95,6 @@ async fn pending_binding_fails_if_the_policy_scope_changes() {
     let version =
         VersionBody { base_version: Some(1), policy: policy_from_json(wider), reason: String::new(), confirm: None };
     policies::save(system, &cast.di, gate.id, &version, None).await.unwrap();
-    let (state, detail) = approve(&world, &cast, expect_pending(gated)).await;
-    assert_eq!(state, StateName::Failed, "{detail}");
+    assert_cancelled(&world.system, &cast.di, expect_pending(gated), "can no longer be applied").await;
     assert!(bindings::show(system, &cast.di, binding).await.is_err());
 }

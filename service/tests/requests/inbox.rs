@@ -1,6 +1,8 @@
 //! The inbox: which requests wait for which member, sort orders, stable pagination and filters.
 
 use crate::break_glass::{break_glass_fixture, expect_pending, one_hour_session};
+use crate::support::changes::Approved;
+use crate::support::changes::over_rest;
 use crate::support::{SampleOrganization, World, field_error, world_with_cast};
 use governance::ids::TemplateId;
 use governance::policy::PolicyBody;
@@ -67,7 +69,7 @@ impl SeededRng {
 
 async fn bind_to_organization(world: &World, cast: &SampleOrganization, policy: TemplateId, mode: Mode) {
     let body = BindBody { policy: policy.to_string(), organization: Some(true), mode, ..BindBody::default() };
-    bindings::bind(&world.system, &cast.di, &body, "", None).await.unwrap();
+    bindings::bind(&world.system, &over_rest(&cast.di), &body, "", None).await.unwrap();
 }
 
 async fn open_request(world: &World, caller: &Caller, action: &str, environment: &str, reason: &str) -> RequestView {
@@ -163,7 +165,10 @@ async fn random_world(seed: u64) -> (World, SampleOrganization) {
                 reason: String::new(),
                 confirm: None,
             };
-            policies::save(&world.system, &cast.di, policy, &body, None).await.unwrap();
+            policies::save(&world.system, &over_rest(&cast.di), policy, &body, None)
+                .approved(&world.system, &cast.di)
+                .await
+                .unwrap();
             // Ignore the error, because the request might already use the newest policy versions.
             let _ = requests::reevaluate(&world.system, &cast.di, opened[dice.next_below(opened.len())].id).await;
         }

@@ -38,7 +38,7 @@ async fn create_many_requests() -> (World, (SampleOrganization, Policy)) {
         organization: cast.organization,
         requesters: &[cast.el.member, cast.ana.member, cast.bo.member, cast.cy.member],
         targets: &[Target { environment: Some(cast.production), ..staging }, staging, Target::default()],
-        matched: &[PolicyMatch { policy: frozen.clone(), bindings: Vec::new(), mode: Mode::Enforce }],
+        matched: &[PolicyMatch { policy: frozen.clone(), bindings: Vec::new(), mode: Mode::Enforce, is_guard: false }],
         count: 10_000,
         is_pending: |newer| newer < 1_000 && newer % 2 == 0,
         until: noon(),

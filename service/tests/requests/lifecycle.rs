@@ -1,5 +1,6 @@
 //! The lifecycle of a request: opening, reviewing, claiming and reporting.
 
+use crate::support::changes::Approved;
 use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use chrono::TimeDelta;
 use governance::event::EventKind;
@@ -430,7 +431,7 @@ async fn requests_keep_the_version_that_they_were_opened_with() {
         reason: String::new(),
         confirm: None,
     };
-    policies::save(&world.system, &cast.di, policy, &version, None).await.unwrap();
+    policies::save(&world.system, &cast.di, policy, &version, None).approved(&world.system, &cast.di).await.unwrap();
 
     let view = requests::review(&world.system, &cast.bo, id, approval_body()).await.unwrap();
     assert_eq!((view.state, view.policies[0].version), (StateName::Approved, 1));
@@ -536,8 +537,11 @@ async fn deleting_a_project_deletes_its_environments_and_bindings() {
     let (world, cast) = world_with_policy().await;
     let system = &world.system;
     let pending = open_and_approve(&world, &cast).await;
-    let done = requests::gated::delete_project(system, &cast.di, cast.api, "retired").await.unwrap();
-    assert!(matches!(done, ChangeOutcome::Done { .. }), "{done:?}");
+    let done = requests::gated::delete_project(system, &cast.di, cast.api, "retired")
+        .approved(system, &cast.di)
+        .await
+        .unwrap();
+    assert!(matches!(done, ChangeOutcome::Pending { .. }), "it ends a binding: {done:?}");
     assert!(bindings::list(system, &cast.di, &bindings::BindingFilter::default()).await.unwrap().is_empty());
     assert!(service::directory::projects::list(system, &cast.di).await.unwrap().is_empty());
     let refused =

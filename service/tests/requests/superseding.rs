@@ -55,7 +55,7 @@ pub(super) async fn enable_auto_cancel(world: &World, cast: &SampleOrganization)
         superseding: Some(Superseding::Cancel),
         ..OrganizationBody::default()
     };
-    organization::update(&world.system, &cast.di, body).await.unwrap();
+    organization::update(&world.system, &cast.di, body, "").await.unwrap();
 }
 
 async fn approve(

@@ -5,6 +5,7 @@
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 #![allow(dead_code, reason = "each test binary uses a part")]
 
+pub mod changes;
 pub mod codes;
 pub mod database;
 pub mod mails;

@@ -5,6 +5,7 @@ use governance::wire::policies::BindingView;
 use leptos::prelude::*;
 use words::view;
 
+use crate::form::FormHandle;
 use crate::form::{self, FormState};
 use crate::kit::{Button, Dialog, DialogFooter, Field, Form, Size, TextArea, Variant, VisuallyHidden};
 use crate::server_functions::bindings::set_mode::SetMode;
@@ -112,4 +113,11 @@ pub fn ChangeReasonField(
             <TextArea rows=2 value=submitted_value />
         </Field>
     }
+}
+
+/// The reason field of a form whose changes seldom need approval. It appears once a policy has asked for a reason.
+#[component]
+pub fn RequiredReasonField(form: FormHandle, id: &'static str) -> impl IntoView {
+    let (submitted_value, error) = (form.value("reason", ""), form.error("reason"));
+    (error.is_some() || !submitted_value.is_empty()).then(|| view! { <ChangeReasonField id submitted_value error /> })
 }

@@ -7,7 +7,7 @@ use governance::policy::presets::recovery_action_keys;
 use governance::timing::time::length_in_words;
 use governance::wire::policies::PolicyView;
 use leptos::prelude::*;
-use service::policies::PendingChange;
+use service::policies::{ChangeSubject, PendingChange};
 use words::view;
 
 use super::scope::capital;
@@ -49,7 +49,7 @@ fn policy_row(
 ) -> impl IntoView + use<> {
     let id = policy.id;
     let mut changes = pending.to_vec();
-    changes.retain(|change| change.policy == id);
+    changes.retain(|change| change.subject == ChangeSubject::Policy(id));
     let warnings = warnings(&policy, findings);
     let needs = describe_needs(&policy);
     let when = describe_when(&policy);
@@ -60,7 +60,7 @@ fn policy_row(
         // Don't warn that a policy is unused while a binding is waiting for approval.
         let bindings =
             (!policy.bindings.is_empty()).then(|| view! { <BindingChips bindings=policy.bindings organization /> });
-        view! { <div class="grid gap-1.5">{bindings} <PendingChips changes policy=id /></div> }.into_any()
+        view! { <div class="grid gap-1.5">{bindings} <PendingChips changes /></div> }.into_any()
     } else {
         view! { <BindingChips bindings=policy.bindings organization /> }.into_any()
     };
@@ -135,12 +135,12 @@ fn describe_needs(policy: &PolicyView) -> String {
 /// Returns the actions and conditions. Leaves out what most policies share: no condition, and the usual exceptions.
 fn describe_when(policy: &PolicyView) -> String {
     let body = &policy.body;
-    let mut unusual_exceptions = body.except_actions.clone();
+    let mut unusual_exceptions = body.exceptions();
     unusual_exceptions.retain(|key| !recovery_action_keys().contains(key));
     let mut parts = Vec::new();
     if !body.actions.is_empty() {
         parts.push(list_actions(&body.actions));
-    } else if body.except_actions.is_empty() {
+    } else if body.exceptions().is_empty() {
         parts.push(t!(editor.every_action).to_owned());
     } else if !unusual_exceptions.is_empty() {
         parts.push(t!(policies.except_actions, actions = list_actions(&unusual_exceptions)));

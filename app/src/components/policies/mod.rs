@@ -26,7 +26,7 @@ mod waiting_change;
 pub use activity::{ChangeHistory, HISTORY_PAGE_SIZE};
 pub use archive::ArchivePolicyCard;
 pub use bind_form::{BindForm, BindFormChoice, BindingFields};
-pub use binding_changes::{BindingActions, ChangeReasonField};
+pub use binding_changes::{BindingActions, ChangeReasonField, RequiredReasonField};
 pub use binding_chip::{BindingChip, BindingChips};
 pub use binding_table::{BindingChangeErrors, BindingTable, ModeBadge};
 pub use compare_form::{CompareVersionsForm, VersionComparisonCard};

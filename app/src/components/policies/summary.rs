@@ -16,7 +16,7 @@ pub fn PolicySummary(policy: PolicyView) -> impl IntoView {
     let conditions = capital(&policy.describe_conditions_in_place());
     let body = policy.body;
     let actions = if body.actions.is_empty() {
-        capital(&every_action_but(&body.except_actions, &actions::known())).into_any()
+        capital(&every_action_but(&body.exceptions(), &actions::known())).into_any()
     } else {
         let chips: Vec<_> =
             body.actions.iter().map(|key| action_title(key)).map(|action| view! { <Chip>{action}</Chip> }).collect();

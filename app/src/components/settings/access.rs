@@ -2,9 +2,9 @@
 
 use governance::Place;
 use governance::authoring::impact::Impact;
+use governance::organization::access_body::{AccessBody, GrantBody};
 use governance::organization::grants::{AccessMode, GrantLevel, Resource};
 use governance::support::names;
-use governance::wire::grants::{AccessBody, GrantBody};
 use leptos::prelude::*;
 use service::directory::{projects, teams};
 use service::{Caller, System, resource_access, service_accounts};
@@ -12,6 +12,7 @@ use words::view;
 
 use super::ImpactList;
 use crate::components::picker::{PickerKind, ResourceField};
+use crate::components::policies::RequiredReasonField;
 use crate::form::FormHandle;
 use crate::kit::{
     Button, Card, Checkbox, Choice, Disclosure, ErrorSummary, Fact, Facts, Form, Notice, RadioGroup, Tone,
@@ -201,6 +202,7 @@ fn AccessForm(choices: AccessChoices, is_cluster: bool) -> impl IntoView {
                     <p class="field-hint">{t!(grants.other_readers)}</p>
                 </div>
             </div>
+            <RequiredReasonField form id="access-reason" />
             {form.impact().map(confirm_impact)}
             <div class="actions"><Button>{t!(grants.save)}</Button></div>
         </Form>

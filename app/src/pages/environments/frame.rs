@@ -1,20 +1,19 @@
 //! The parts that both tabs of Environments share: the header, the warning about gaps, the filters and the pages.
 
 use governance::wire::Ref;
-use governance::wire::requests::RequestView;
 use governance::{Action, Permission};
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::coverage::{ProductionGaps, TableQuery};
+use service::policies::ChangeSubject;
 use service::{System, directory};
 use words::view;
 
-use crate::components::policies::ChangeRequestNotice;
 use crate::kit::{
     Choice, EmptyState, FilterForm, Filters, Glyph, LinkButton, Notice, PageHeader, Select, Size, Tab, Tabs, Tone,
     Variant,
 };
-use crate::pages::pending_change::load_pending_change;
+use crate::pages::pending_change::WaitingChanges;
 use crate::session::Viewer;
 use crate::{AppError, actions, page};
 
@@ -28,8 +27,7 @@ pub(super) struct Frame {
     pub can_bind: bool,
     can_add_projects: bool,
     teams: Vec<Ref>,
-    /// The approval request for the change that the viewer just submitted.
-    waiting: Option<RequestView>,
+    waiting: WaitingChanges,
 }
 
 impl Frame {
@@ -46,7 +44,10 @@ impl Frame {
             can_bind: viewer.can(Permission::PoliciesManage),
             can_add_projects: viewer.can(Permission::ResourcesManage),
             teams: directory::teams::choices(system, &viewer.caller).await?,
-            waiting: load_pending_change(system, &viewer.caller).await?,
+            waiting: WaitingChanges::load_where(system, &viewer.caller, |change| {
+                matches!(change.subject, ChangeSubject::Place(_))
+            })
+            .await?,
         })
     }
 
@@ -74,7 +75,7 @@ impl Frame {
             <Title text=t!(coverage.title) />
             <div class="page">
                 <PageHeader title=t!(coverage.title) actions=add_projects.into_any() />
-                {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
+                {waiting.notices()}
                 <div id="gaps" class="empty:hidden">{gaps}</div>
                 <Tabs label=t!(coverage.title) tabs />
                 <FilterForm parts="gaps coverage">

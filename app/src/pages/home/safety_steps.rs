@@ -1,4 +1,4 @@
-//! The checklist's last steps: notifications, emergencies and changes of policies.
+//! The checklist's last steps: notifications and emergencies.
 
 use governance::Permission;
 use service::home::Safety;
@@ -26,12 +26,6 @@ pub(super) fn safety_steps(safety: &Safety, viewer: &Viewer) -> Vec<SetupStep> {
         ("/settings/webhooks/new", t!(home.webhook_link)),
     ];
     let members = [("/settings/members", t!(home.emergency_link))];
-    let editor = [("/approval-policies/new?action=environment.policy_update", t!(home.guard_link))];
-    // Such a policy would lock a sole approver out.
-    let (guard_text, guard_links) = match safety.can_protect_policies {
-        true => (t!(home.guard_text), editor.as_slice()),
-        false => (t!(home.guard_later), [].as_slice()),
-    };
     vec![
         step(safety.notifies, t!(home.notify_title), t!(home.notify_text), Permission::OrganizationManage, &channels),
         step(
@@ -41,6 +35,5 @@ pub(super) fn safety_steps(safety: &Safety, viewer: &Viewer) -> Vec<SetupStep> {
             Permission::MembersManage,
             &members,
         ),
-        step(safety.protects_policies, t!(home.guard_title), guard_text, Permission::PoliciesManage, guard_links),
     ]
 }

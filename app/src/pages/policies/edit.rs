@@ -6,12 +6,14 @@ use governance::wire::policies::{BindingView, PolicyView};
 use governance::wire::replays::ReplayView;
 use leptos::prelude::*;
 use leptos_meta::Title;
+use service::policies::ChangeSubject;
 use words::view;
 
 use super::{data, policy_breadcrumbs};
 use crate::components::policies::editor::{EditedVersion, NewPolicyDefaults, PolicyEditor, PolicyEditorOptions};
 use crate::form::{self, FormState};
 use crate::kit::{Notice, PageHeader, Tone};
+use crate::pages::pending_change::WaitingChanges;
 use crate::server_functions::policies::form::PolicyForm;
 use crate::server_functions::policies::preview::PreviewPolicy;
 use crate::server_functions::policies::save::SavePolicy;
@@ -40,10 +42,11 @@ pub fn EditPolicyPage() -> impl IntoView {
             let editor = data::EditorContext::load(&system, &viewer.caller).await?;
             let mut options = editor.options();
             options.places = data::place_choices(&system, &viewer.caller, &policy.bindings).await?;
-            Ok((policy, editor, options, form, comparison, replay))
+            let waiting = WaitingChanges::load(&system, &viewer.caller, ChangeSubject::Policy(id)).await?;
+            Ok((policy, editor, options, form, comparison, replay, waiting))
         },
-        |(policy, editor, options, form, comparison, replay)| {
-            render(policy, &editor, options, form, comparison, replay)
+        |(policy, editor, options, form, comparison, replay, waiting)| {
+            render(policy, &editor, options, form, comparison, replay, waiting)
         },
     )
 }
@@ -55,6 +58,7 @@ fn render(
     form: FormState,
     comparison: Option<ComparisonView>,
     replay: Option<Result<ReplayView, AppError>>,
+    waiting: WaitingChanges,
 ) -> impl IntoView + use<> {
     let id = policy.id;
     let preview = context.preview(Some(id), &form, &policy.body, &NewPolicyDefaults::default());
@@ -81,6 +85,7 @@ fn render(
                 breadcrumb=policy_breadcrumbs(&policy.body.name, id)
             />
             {conflict_notice}
+            {waiting.notices()}
             <PolicyEditor
                 form
                 stored=policy.body

@@ -8,11 +8,11 @@ use governance::wire::policies::PolicyView;
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::page::PageRequest;
-use service::policies::PendingChange;
+use service::policies::{ChangeSubject, PendingChange};
 use service::{Caller, System};
 use words::view;
 
-use crate::components::policies::{FindingsSummary, PolicyList, PolicyTabs, PresetCards};
+use crate::components::policies::{FindingsSummary, PendingNotices, PolicyList, PolicyTabs, PresetCards};
 use crate::components::settings::DuplicateNamesNotice;
 use crate::islands::editor::PrefetchEditor;
 use crate::kit::{Card, Choice, EmptyState, FilterForm, Filters, Glyph, LinkButton, PageHeader, Select, Variant};
@@ -39,8 +39,9 @@ pub fn PoliciesPage() -> impl IntoView {
                 if archived { Vec::new() } else { service::policies::findings(&system, &viewer.caller).await? };
             let pending = service::policies::pending_changes(&system, &viewer.caller).await?;
             // Don't report a policy as unbound while a change to it awaits approval.
-            let has_pending_change =
-                |finding: &PolicyFinding| pending.iter().any(|change| change.policy.0 == finding.policy.id);
+            let has_pending_change = |finding: &PolicyFinding| {
+                pending.iter().any(|change| change.subject == ChangeSubject::Policy(finding.policy.id.into()))
+            };
             findings.retain(|finding| finding.code != PolicyFlaw::Unbound || !has_pending_change(finding));
             Ok::<_, AppError>((viewer, archived, policies, findings, pending))
         },
@@ -56,6 +57,9 @@ fn render(
     pending: Vec<PendingChange>,
 ) -> impl IntoView + use<> {
     let summary = findings.clone();
+    // A policy that a waiting file creates has no row yet.
+    let mut new = pending.clone();
+    new.retain(|change| change.is_new && matches!(change.subject, ChangeSubject::Policy(_)));
     let can_manage = viewer.can(Permission::PoliciesManage);
     let simulate = (can_manage || viewer.can(Permission::RequestsOpen)).then(|| {
         view! { <LinkButton href="/simulator" icon=Glyph::Play>{t!(policies.simulate)}</LinkButton> }
@@ -110,6 +114,7 @@ fn render(
                 </Filters>
             </FilterForm>
             <div id="policy-list" class="stack">
+                <PendingNotices changes=new />
                 <FindingsSummary findings=summary />
                 <DuplicateNamesNotice kind=t!(policies.same_names_kind) items=named />
                 {list}

@@ -2,7 +2,6 @@
 
 use governance::organization::action::Definition;
 use governance::policy::PolicyBody;
-use governance::policy::presets::recovery_action_keys;
 use governance::{Permission, Scope};
 use leptos::prelude::*;
 use leptos_meta::Title;
@@ -47,7 +46,7 @@ pub fn NewPolicyPage() -> impl IntoView {
             let mut stored = match (preset, action) {
                 (Some(preset), _) => preset.body,
                 (None, Some(action)) => policy_for_action(&action),
-                (None, None) => blank_policy(),
+                (None, None) => PolicyBody::default(),
             };
             let start = editor.initial_values(&mut stored, creates_teams);
             let preview = editor.preview(None, &form, &stored, &start);
@@ -93,11 +92,6 @@ fn policy_for_action(action: &Definition) -> PolicyBody {
         name: action.name.to_string(),
         scope: scope.to_owned(),
         actions: vec![action.action.to_string()],
-        except_actions: Vec::new(),
-        ..blank_policy()
+        ..PolicyBody::default()
     }
-}
-
-fn blank_policy() -> PolicyBody {
-    PolicyBody { except_actions: recovery_action_keys(), ..PolicyBody::default() }
 }

@@ -5,12 +5,11 @@ use governance::ids::{OrganizationId, TemplateId};
 use governance::wire::Page;
 use governance::wire::events::EventView;
 use governance::wire::policies::{PolicyView, VersionView};
-use governance::wire::requests::RequestView;
 use governance::{Permission, Scope};
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::page::PageRequest;
-use service::policies::PendingChange;
+use service::policies::ChangeSubject;
 use service::{Caller, System, directory};
 use std::collections::BTreeSet;
 use uuid::Uuid;
@@ -20,16 +19,16 @@ use super::breadcrumbs;
 use crate::components::markdown::Markdown;
 use crate::components::policies::scope::{scope_icon, scope_title};
 use crate::components::policies::{
-    ArchivePolicyCard, BindForm, BindFormChoice, BindingChangeErrors, BindingTable, ChangeHistory, ChangeRequestNotice,
-    FindingNotices, HISTORY_PAGE_SIZE, InfeasibleNotice, MAX_RECENT_VERSIONS, OlderVersionsNotice, PendingNotices,
-    PolicySummary, RecentVersions, findings_for_policy,
+    ArchivePolicyCard, BindForm, BindFormChoice, BindingChangeErrors, BindingTable, ChangeHistory, FindingNotices,
+    HISTORY_PAGE_SIZE, InfeasibleNotice, MAX_RECENT_VERSIONS, OlderVersionsNotice, PolicySummary, RecentVersions,
+    findings_for_policy,
 };
 use crate::components::resources::cluster_label;
 use crate::form;
 use crate::islands::editor::PrefetchEditor;
 use crate::kit::{Badge, Card, Choice, EmptyState, ErrorSummary, Glyph, LinkButton, Notice, PageHeader, Tone, Variant};
 use crate::moment::Moment;
-use crate::pages::pending_change::load_pending_change;
+use crate::pages::pending_change::WaitingChanges;
 use crate::server_functions::policies::archive::ArchivePolicy;
 use crate::session::{system, viewer};
 use crate::{AppError, page};
@@ -41,13 +40,10 @@ struct PolicyPageData {
     history: Page<EventView>,
     /// The resources that the policy isn't bound to yet.
     unbound: Vec<Choice>,
-    /// The approval request for the change that the viewer just submitted.
-    waiting: Option<RequestView>,
+    waiting: WaitingChanges,
     /// The number of pending requests that use an older version.
     older_version_requests: u64,
     findings: Vec<PolicyFinding>,
-    /// Changes to any policy that await approval.
-    pending: Vec<PendingChange>,
     organization: OrganizationId,
     can_manage: bool,
     can_invite: bool,
@@ -71,10 +67,9 @@ async fn load() -> Result<PolicyPageData, AppError> {
         history: service::policies::history(&system, caller, id, &seek).await?,
         versions: service::policies::versions(&system, caller, id, &recent).await?.items,
         unbound: unbound_resources(&system, caller, &policy).await?,
-        waiting: load_pending_change(&system, caller).await?,
+        waiting: WaitingChanges::load(&system, caller, ChangeSubject::Policy(id)).await?,
         older_version_requests: service::requests::count_on_older_versions(&system, caller, id).await?,
         findings: findings_for_policy(&service::policies::findings(&system, caller).await?, id),
-        pending: service::policies::pending_changes(&system, caller).await?,
         organization: caller.organization,
         can_manage: viewer.can(Permission::PoliciesManage),
         can_invite: viewer.can(Permission::MembersManage),
@@ -113,14 +108,11 @@ fn render(data: PolicyPageData) -> impl IntoView {
         waiting,
         older_version_requests: older,
         mut findings,
-        mut pending,
         organization,
         can_manage: manages,
         can_invite,
         moment,
     } = data;
-    // The change that the viewer just submitted has its own notice.
-    pending.retain(|change| waiting.as_ref().is_none_or(|request| request.id != change.request));
     let (id, name, archived) = (policy.id, policy.body.name.clone(), policy.archived);
     let level = policy.body.scope.parse().unwrap_or(Scope::Organization);
     let badges = view! {
@@ -153,9 +145,8 @@ fn render(data: PolicyPageData) -> impl IntoView {
             />
             {(!description.is_empty()).then(|| view! { <div class="policy-description"><Markdown text=description /></div> })}
             <ErrorSummary errors=problems title=t!(policies.archive_failed) />
-            {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
+            {waiting.notices()}
             {prefetch}
-            <PendingNotices changes=pending policy=id />
             <OlderVersionsNotice id count=older />
             {archived.then(|| view! {
                 <Notice tone=Tone::Neutral icon=Glyph::Archive title=t!(policies.archived_title)>

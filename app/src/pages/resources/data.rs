@@ -3,16 +3,17 @@
 use governance::policy::Scope;
 use governance::wire::Page;
 use governance::wire::events::EventView;
-use governance::wire::requests::{RequestView, RequestWithContext};
+use governance::wire::requests::RequestWithContext;
 use service::coverage::{self, BoardRow, PlaceCoverage, Release, TableQuery};
 use service::page::PageRequest;
+use service::policies::ChangeSubject;
 use service::requests::RequestQuery;
 use service::{directory, requests};
 use uuid::Uuid;
 
 use super::lookup::{ResourceDetails, find_resource};
 use crate::components::policies::HISTORY_PAGE_SIZE;
-use crate::pages::pending_change::load_pending_change;
+use crate::pages::pending_change::WaitingChanges;
 use crate::session::{Viewer, system, viewer};
 use crate::{AppError, page};
 
@@ -28,8 +29,7 @@ pub(super) struct ResourcePageData {
     pub(super) can_change_freeze: bool,
     pub(super) history: Page<EventView>,
     pub(super) recent_requests: Vec<RequestWithContext>,
-    /// The approval request for the change that the viewer just submitted.
-    pub(super) waiting: Option<RequestView>,
+    pub(super) waiting: WaitingChanges,
     pub(super) viewer: Viewer,
 }
 
@@ -61,7 +61,7 @@ pub(super) async fn load() -> Result<ResourcePageData, AppError> {
         coverage: coverage::show(&system, caller, resource.place).await?,
         history: coverage::history(&system, caller, resource.place, &changes).await?,
         recent_requests: requests::list_with_context(&system, caller, &request_filter(kind, id), &recent).await?.items,
-        waiting: load_pending_change(&system, caller).await?,
+        waiting: WaitingChanges::load(&system, caller, ChangeSubject::Place(resource.place)).await?,
         frozen_by,
         can_change_freeze: kind == Scope::Environment && viewer.can_change_freeze(&system, id.into()).await?,
         resource,

@@ -16,7 +16,7 @@ use words::view;
 use super::data::{ResourcePageData, load};
 use super::lookup::ResourceDetails;
 use crate::components::policies::scope::{resource_path, scope_icon, scope_title};
-use crate::components::policies::{BindForm, BindFormChoice, BindingChangeErrors, ChangeHistory, ChangeRequestNotice};
+use crate::components::policies::{BindForm, BindFormChoice, BindingChangeErrors, ChangeHistory};
 use crate::components::requests::row::RequestRow;
 use crate::components::resources::releases::release_list;
 use crate::components::resources::{
@@ -106,7 +106,7 @@ fn render(data: ResourcePageData) -> AnyView {
     let all_requests =
         view! { <LinkButton href=decided size=Size::Small>{t!(resources.view_decided)}</LinkButton> }.into_any();
     let content = view! {
-        {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
+        {waiting.notices()}
         <BindingChangeErrors />
         {row}
         <div class="split">

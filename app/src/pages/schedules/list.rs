@@ -1,16 +1,16 @@
 //! `/schedules`: every schedule with its windows and places.
 
 use governance::Permission;
-use governance::wire::requests::RequestView;
 use governance::wire::schedules::ScheduleView;
 use leptos::prelude::*;
 use leptos_meta::Title;
+use service::policies::ChangeSubject;
 use words::view;
 
-use crate::components::policies::{ChangeRequestNotice, PolicyTabs};
+use crate::components::policies::PolicyTabs;
 use crate::components::schedules::{PlaceChips, WindowList, schedule_badge, schedule_path};
 use crate::kit::{Card, Cell, Column, EmptyState, Glyph, LinkButton, PageHeader, Row, Table, Variant};
-use crate::pages::pending_change::load_pending_change;
+use crate::pages::pending_change::WaitingChanges;
 use crate::session::{system, viewer};
 use crate::{AppError, page};
 
@@ -20,14 +20,17 @@ pub fn SchedulesPage() -> impl IntoView {
         async {
             let (system, viewer) = (system()?, viewer().await?);
             let schedules = service::schedules::list(&system, &viewer.caller).await?;
-            let waiting = load_pending_change(&system, &viewer.caller).await?;
+            let waiting = WaitingChanges::load_where(&system, &viewer.caller, |change| {
+                matches!(change.subject, ChangeSubject::Schedule(_))
+            })
+            .await?;
             Ok::<_, AppError>((schedules, waiting, viewer.can(Permission::PoliciesManage)))
         },
         |(schedules, waiting, can_manage)| render(schedules, waiting, can_manage),
     )
 }
 
-fn render(schedules: Vec<ScheduleView>, waiting: Option<RequestView>, can_manage: bool) -> impl IntoView {
+fn render(schedules: Vec<ScheduleView>, waiting: WaitingChanges, can_manage: bool) -> impl IntoView {
     let actions = view! {
         {can_manage.then(|| view! {
             <LinkButton href="/schedules/new" variant=Variant::Primary icon=Glyph::Plus>{t!(schedules.new)}</LinkButton>
@@ -46,7 +49,7 @@ fn render(schedules: Vec<ScheduleView>, waiting: Option<RequestView>, can_manage
         <div class="page">
             <PageHeader title=t!(schedules.title) description=t!(schedules.description) actions=actions.into_any() />
             <PolicyTabs current="/schedules" />
-            {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
+            {waiting.notices()}
             {list}
         </div>
     }

@@ -3,23 +3,23 @@
 use governance::Permission;
 use governance::ids::ScheduleId;
 use governance::wire::Page;
-use governance::wire::requests::RequestView;
 use governance::wire::schedules::{ScheduleVersionView, ScheduleView};
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::page::PageRequest;
+use service::policies::ChangeSubject;
 use words::view;
 
 use super::breadcrumbs;
 use crate::components::comparison::FieldChanges;
-use crate::components::policies::{ChangeReasonField, ChangeRequestNotice};
+use crate::components::policies::ChangeReasonField;
 use crate::components::schedules::{ComingPeriods, PlaceChips, WindowList, schedule_badge, schedule_path};
 use crate::components::settings::LinkChips;
 use crate::kit::{
     Button, Card, Dialog, DialogFooter, ErrorSummary, Fact, Facts, Form, Glyph, LinkButton, PageHeader, Variant,
 };
 use crate::moment::Moment;
-use crate::pages::pending_change::load_pending_change;
+use crate::pages::pending_change::WaitingChanges;
 use crate::server_functions::schedules::ArchiveSchedule;
 use crate::session::{system, viewer};
 use crate::{AppError, form, page};
@@ -27,7 +27,7 @@ use crate::{AppError, form, page};
 struct SchedulePageData {
     schedule: ScheduleView,
     versions: Page<ScheduleVersionView>,
-    waiting: Option<RequestView>,
+    waiting: WaitingChanges,
     can_manage: bool,
     moment: Moment,
 }
@@ -44,7 +44,7 @@ async fn load() -> Result<SchedulePageData, AppError> {
     Ok(SchedulePageData {
         schedule: service::schedules::show(&system, &viewer.caller, id).await?,
         versions: service::schedules::versions(&system, &viewer.caller, id, &seek).await?,
-        waiting: load_pending_change(&system, &viewer.caller).await?,
+        waiting: WaitingChanges::load(&system, &viewer.caller, ChangeSubject::Schedule(id)).await?,
         can_manage: viewer.can(Permission::PoliciesManage),
         moment: Moment::load_in_organization().await?,
     })
@@ -81,7 +81,7 @@ fn render(SchedulePageData { schedule, versions, waiting, can_manage, moment }: 
                 actions=actions.into_any()
             />
             <ErrorSummary title=t!(schedules.not_archived) errors={form::state_for::<ArchiveSchedule>().problems(&[])} />
-            {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
+            {waiting.notices()}
             <div class="split">
                 <div class="stack">
                     <Card>

@@ -1,14 +1,15 @@
 //! `/settings/environments/{id}`: one environment.
 
 use governance::Permission;
+use governance::Place;
 use governance::ids::EnvironmentId;
 use governance::wire::directory::{ClusterView, EnvironmentView};
-use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use service::directory::{clusters, environments, members};
+use service::policies::ChangeSubject;
 use words::view;
 
-use crate::components::policies::ChangeRequestNotice;
+use crate::components::policies::RequiredReasonField;
 use crate::components::resources::{EnvironmentFrame, ResourceTab};
 use crate::components::settings::ConfirmCoverageLoss;
 use crate::components::settings::{
@@ -17,7 +18,7 @@ use crate::components::settings::{
 use crate::form::FormHandle;
 use crate::kit::{Button, Card, ErrorSummary, Fact, Facts, Form};
 use crate::moment::Moment;
-use crate::pages::pending_change::load_pending_change;
+use crate::pages::pending_change::WaitingChanges;
 use crate::server_functions::environments::{
     DeleteEnvironment, FreezeEnvironment, UnfreezeEnvironment, UpdateEnvironment,
 };
@@ -30,8 +31,7 @@ struct EnvironmentPageData {
     frozen_by: String,
     can_change_freeze: bool,
     clusters: Vec<ClusterView>,
-    /// The approval request for the change that the viewer just submitted.
-    waiting: Option<RequestView>,
+    waiting: WaitingChanges,
     moment: Moment,
 }
 
@@ -53,7 +53,7 @@ async fn load() -> Result<EnvironmentPageData, AppError> {
         frozen_by,
         can_change_freeze: viewer.can_change_freeze(&system, id).await?,
         clusters: clusters::list(&system, &viewer.caller).await?,
-        waiting: load_pending_change(&system, &viewer.caller).await?,
+        waiting: WaitingChanges::load(&system, &viewer.caller, ChangeSubject::Place(Place::Environment(id))).await?,
         moment: Moment::load().await?,
         environment,
         viewer,
@@ -98,12 +98,14 @@ fn render(data: EnvironmentPageData) -> impl IntoView {
                 question=t!(environments.delete_question, project = environment.project.name, name = environment.name)
                 action={form::action::<DeleteEnvironment>()}
                 target=environment.id.to_string()
-            />
+            >
+                <RequiredReasonField form={FormHandle::new(form::state_for::<DeleteEnvironment>())} id="delete-reason" />
+            </DestructiveActionCard>
         }
     });
     view! {
         <EnvironmentFrame id name=title current=ResourceTab::Settings>
-            {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
+            {waiting.notices()}
             <ErrorSummary title=t!(environments.not_deleted) errors={form::state_for::<DeleteEnvironment>().problems(&[])} />
             <FreezeCard environment frozen_by form=freeze can_change=can_change_freeze moment />
             {details}
@@ -137,6 +139,7 @@ fn EditEnvironment(
                     cluster
                     clusters
                 />
+                <RequiredReasonField form id="environment-reason" />
                 <ConfirmCoverageLoss impact=form.impact() />
                 <div class="actions"><Button>{t!(environments.save)}</Button></div>
             </Form>

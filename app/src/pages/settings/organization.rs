@@ -1,13 +1,16 @@
 //! `/settings/organization`: settings that apply to the whole organization.
 
+use governance::Place;
 use governance::wire::directory::OrganizationView;
 use governance::{Permission, Superseding};
 use leptos::prelude::*;
 use service::directory::organization;
+use service::policies::ChangeSubject;
 use service::{break_glass, retention};
 use words::view;
 
 use crate::components::break_glass::{LimitsCard, LimitsForm};
+use crate::components::policies::RequiredReasonField;
 use crate::components::settings::{MessagesCard, MessagesForm};
 use crate::components::settings::{RetentionCard, RetentionForm, SettingsFrame, SettingsSection};
 use crate::components::zones::ZoneList;
@@ -16,6 +19,7 @@ use crate::kit::{
     Button, Card, Checkbox, Choice, ChoiceLayout, Code, ErrorSummary, Fact, Facts, Field, Form, FormRow, Glyph,
     LinkButton, NumberInput, RadioGroup, TextInput, Variant,
 };
+use crate::pages::pending_change::WaitingChanges;
 use crate::server_functions::organization::UpdateOrganization;
 use crate::session::{system, viewer};
 use crate::{AppError, form, page};
@@ -32,9 +36,11 @@ pub fn OrganizationPage() -> impl IntoView {
             let limits = break_glass::limits(&system()?, &viewer.caller).await?;
             let retention = retention::show(&system()?, &viewer.caller).await?;
             let messages = service::directory::message_settings::show(&system()?, &viewer.caller).await?;
-            Ok::<_, AppError>((viewer, organization, limits, retention, messages))
+            let waiting =
+                WaitingChanges::load(&system()?, &viewer.caller, ChangeSubject::Place(Place::Organization)).await?;
+            Ok::<_, AppError>((viewer, organization, limits, retention, messages, waiting))
         },
-        |(viewer, organization, limits, retention, messages)| {
+        |(viewer, organization, limits, retention, messages, waiting)| {
             let policies_url = format!("/resources/organization/{}", organization.id);
             let actions = view! { <LinkButton href=policies_url icon=Glyph::ShieldCheck>{t!(settings.view_policies)}</LinkButton> };
             let content = if viewer.can(Permission::OrganizationManage) {
@@ -50,6 +56,7 @@ pub fn OrganizationPage() -> impl IntoView {
                     description=SettingsSection::Organization.description()
                     actions=Some(actions.into_any())
                 >
+                    {waiting.notices()}
                     {content}
                 </SettingsFrame>
             }
@@ -167,6 +174,7 @@ fn EditOrganization(organization: OrganizationView) -> impl IntoView {
                     hint=t!(organization.second_factor_hint)
                     checked=form.is_selected("requireSecondFactor", "true", organization.require_second_factor)
                 />
+                <RequiredReasonField form id="organization-reason" />
                 <div class="actions"><Button variant=Variant::Primary>{t!(organization.save)}</Button></div>
             </Form>
         </Card>

@@ -88,8 +88,6 @@ policy_form! {
     end_hour: String = "conditions.endHour",
     timezone: String = "conditions.timezone",
     time_match: String = "conditions.timeMatch",
-    /// The value `true` overrides `time_match` with `any`. The button beside the warning about off-hours sends it.
-    use_either: String = "useEither",
     require_reason: String = "conditions.requireReason",
     unknown_trigger: String = "conditions.unknownTrigger",
     requester_can_approve: String = "requesterCanApprove",
@@ -124,7 +122,6 @@ impl PolicyForm {
             EnvironmentChoice::Chosen => append_names(self.environments, &self.more_environments),
         };
 
-        let time_match = if self.use_either == "true" { "any".to_owned() } else { self.time_match };
         let required_teams = append_names(self.required_teams, &self.more_required_teams);
         let ProtectedActions { actions, except_actions } = ProtectedActions::parse(&self.protects, self.actions);
         PolicyBody {
@@ -154,7 +151,7 @@ impl PolicyForm {
                 start_hour: parse_number(&self.start_hour),
                 end_hour: parse_number(&self.end_hour),
                 timezone: Some(self.timezone.trim().to_owned()).filter(|zone| !zone.is_empty()),
-                time_match: Some(time_match).filter(|word| !word.is_empty()),
+                time_match: Some(self.time_match).filter(|word| !word.is_empty()),
                 require_reason: self.require_reason == "true",
                 unknown_trigger: Some(self.unknown_trigger).filter(|word| !word.is_empty()),
                 during: Some(self.during).filter(|name| !name.is_empty()),

@@ -1,7 +1,5 @@
 //! The policy editor's choice of actions to protect.
 
-use governance::policy::presets::recovery_action_keys;
-
 /// The form value that means "use the checked actions".
 pub const CUSTOM_SELECTION: &str = "chosen";
 
@@ -9,7 +7,7 @@ pub const CUSTOM_SELECTION: &str = "chosen";
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ProtectedActions {
     pub actions: Vec<String>,
-    pub except_actions: Vec<String>,
+    pub except_actions: Option<Vec<String>>,
 }
 
 impl ProtectedActions {
@@ -20,8 +18,7 @@ impl ProtectedActions {
         let keys = |text: &str| text.split(',').filter(|key| !key.is_empty()).map(str::to_owned).collect();
         match value.split_once(':') {
             Some(("only", actions)) => Self { actions: keys(actions), ..Self::default() },
-            Some(("except", actions)) => Self { except_actions: keys(actions), ..Self::default() },
-            _ if checked.is_empty() => Self { except_actions: recovery_action_keys(), ..Self::default() },
+            Some(("except", actions)) => Self { except_actions: Some(keys(actions)), ..Self::default() },
             _ => Self { actions: checked, ..Self::default() },
         }
     }
@@ -36,7 +33,7 @@ mod tests {
         let ticked = || vec!["release.deploy".to_owned()];
         assert_eq!(ProtectedActions::parse(CUSTOM_SELECTION, ticked()).actions, ["release.deploy"]);
         assert_eq!(ProtectedActions::parse("only:project.delete", ticked()).actions, ["project.delete"]);
-        assert_eq!(ProtectedActions::parse("except:", ticked()), ProtectedActions::default());
-        assert_eq!(ProtectedActions::parse(CUSTOM_SELECTION, Vec::new()).except_actions, recovery_action_keys());
+        assert_eq!(ProtectedActions::parse("except:", ticked()).except_actions, Some(Vec::new()));
+        assert_eq!(ProtectedActions::parse(CUSTOM_SELECTION, Vec::new()), ProtectedActions::default());
     }
 }

@@ -46,7 +46,10 @@ fn print_change(planned: &Planned, out: &mut dyn Write) -> io::Result<()> {
     let (mark, style) = match change {
         Verb::Create | Verb::Bind | Verb::CreateAction | Verb::RestoreAction | Verb::CreateSchedule => ("+", GREEN),
         Verb::Save | Verb::SetMode | Verb::ChangeAction | Verb::SetGate | Verb::SaveSchedule => ("~", YELLOW),
-        Verb::Archive | Verb::Unbind | Verb::ArchiveAction | Verb::ArchiveSchedule => ("-", RED),
+        Verb::ChangeResource | Verb::SetAccess | Verb::SetTimeZone => ("~", YELLOW),
+        Verb::Archive | Verb::Unbind | Verb::ArchiveAction | Verb::ArchiveSchedule | Verb::DeleteEnvironment => {
+            ("-", RED)
+        }
     };
     let target_names = places.join(", ");
     let mode = mode.map_or("", Mode::word);
@@ -70,9 +73,14 @@ fn print_change(planned: &Planned, out: &mut dyn Write) -> io::Result<()> {
             write!(out, "{}", t!(policies.set_mode, BOLD, policy, target = target_names, mode, DIM, level))?
         }
         Verb::Unbind => write!(out, "{}", t!(policies.unbind, BOLD, policy, target = target_names, DIM, level, mode))?,
-        Verb::SetGate | Verb::CreateSchedule | Verb::SaveSchedule | Verb::ArchiveSchedule => {
-            write!(out, "{}", planned.headline())?
-        }
+        Verb::SetGate
+        | Verb::CreateSchedule
+        | Verb::SaveSchedule
+        | Verb::ArchiveSchedule
+        | Verb::ChangeResource
+        | Verb::DeleteEnvironment
+        | Verb::SetAccess
+        | Verb::SetTimeZone => write!(out, "{}", planned.headline())?,
         Verb::CreateAction => write!(out, "{}", t!(policies.create_action, BOLD, action = policy))?,
         Verb::ChangeAction => write!(out, "{}", t!(policies.change_action, BOLD, action = policy))?,
         Verb::ArchiveAction => write!(out, "{}", t!(policies.archive_action, BOLD, action = policy))?,

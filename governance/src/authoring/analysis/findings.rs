@@ -10,9 +10,10 @@ use super::space::Space;
 use crate::Timestamp;
 use crate::evaluation::SearchBudget;
 use crate::facts::Facts;
+use crate::gate::BindingPools;
 use crate::organization::action::Actions;
 use crate::organization::people::summarize_names;
-use crate::organization::resources::{Environment, Resources, Target};
+use crate::organization::resources::{Environment, Resources};
 use crate::policy::approvers::{eligibility, eligible};
 use crate::policy::production::PRODUCTION;
 use crate::policy::{Approvers, Conditions, Mode, Place, Policy, Scope, Template, UnknownTrigger};
@@ -226,11 +227,14 @@ fn check_several_stages(
 ) -> Option<PolicyFinding> {
     let (stage, roster) = (current.policy.template.stage?, &facts.roster);
     // Asking a project's own team first, and then anyone, overlaps on purpose.
-    let asks_own_team = |other: &AnalyzedPolicy| roster.has_restrictions() && other.policy.template.approvers.is_none();
+    let asks_own_team = |other: &AnalyzedPolicy| {
+        let pools = || BindingPools::new(other.policy, facts);
+        other.policy.template.approvers.is_none() && pools().pools().any(|pool| pool.roster().is_narrowed())
+    };
     let mut earlier = all.iter().filter(|other| {
         other.policy.template.stage.is_some_and(|earlier| earlier < stage)
-            && !asks_own_team(other)
             && space.first(&current.enforced_coverage.intersection(&other.enforced_coverage)).is_some()
+            && !asks_own_team(other)
     });
     earlier.find_map(|other| {
         let members = eligible(current.policy, None, roster).map(|(member, _)| member);
@@ -312,20 +316,12 @@ fn makes_archiving_harmless(
     replacements: &mut Replacements,
     budget: &SearchBudget,
 ) -> bool {
-    let resources = &facts.resources;
-    let enforced_places = |policy: &Policy| {
-        let enforced = facts.policies.bindings_of(policy.id).filter(|binding| binding.mode == Mode::Enforce);
-        Vec::from_iter(enforced.map(|binding| binding.place))
-    };
-    let kept_places = enforced_places(kept);
-    let is_kept_at = |target: &Target| {
-        kept_places.iter().any(|place| place.contains_target(target, resources))
-            && kept.template.conditions.matches_target(target, resources)
-    };
-
-    let mut targets =
-        enforced_places(lost).into_iter().flat_map(|place| protected_targets(&lost.template, place, resources));
-    targets.all(|target| is_kept_at(&target) && replacements.can_replace(kept, lost, target, budget))
+    let Facts { resources, policies, .. } = facts;
+    let places = policies.enforced_bindings_of(lost.id).map(|binding| binding.place);
+    let mut targets = places.flat_map(|place| protected_targets(&lost.template, place, resources));
+    targets.all(|target| {
+        policies.is_enforced_at(kept, &target, resources) && replacements.can_replace(kept, lost, target, budget)
+    })
 }
 
 /// Whether `shadow` covers every request that `shadowed` enforces, and is at least as strict on them. An unsatisfiable

@@ -7,9 +7,8 @@ use crate::Timestamp;
 use crate::evaluation::SearchBudget;
 use crate::facts::Facts;
 use crate::ids::TemplateId;
-use crate::organization::action::Definition;
 use crate::organization::grants::Insiders;
-use crate::organization::resources::{Place, Resources, Scope, Target};
+use crate::organization::resources::{Place, Resources, Target};
 use crate::policy::{Policy, Template};
 use std::collections::BTreeMap;
 
@@ -64,9 +63,8 @@ pub(crate) fn protected_targets(
 
 /// Whether requests at the target can meet the policy. Those for a cluster never meet one for deployments.
 fn can_apply(template: &Template, target: &Target, resources: &Resources) -> bool {
-    let is_for_clusters = |one: &Definition| one.targets.contains(&Scope::Cluster) && template.protects(one.action);
     template.conditions.matches_target(target, resources)
-        && (target.environment.is_some() || resources.actions().all().any(is_for_clusters))
+        && (target.environment.is_some() || template.protects_clusters(resources))
 }
 
 /// Whether `kept` requires at least as much as `lost`, whatever their scopes. Returns `false` if that can't be decided.

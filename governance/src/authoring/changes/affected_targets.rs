@@ -8,7 +8,7 @@ use crate::facts::Facts;
 use crate::ids::TemplateId;
 use crate::organization::action::Action;
 use crate::organization::resources::{Resources, Target};
-use crate::policy::{Change, ChangeSet, Mode, Place, Policy};
+use crate::policy::{Change, ChangeSet, Mode, Place, Policy, ResourceChange};
 use crate::request::Request;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,12 +19,21 @@ impl ChangeSet {
     /// resource without environments counts as a target itself, as does such a cluster within the organization. Further
     /// targets ensure that no one avoids an approval by deleting or adding an environment first.
     pub fn affected_targets(&self, facts: &Facts) -> BTreeSet<Target> {
-        let resources = &facts.resources;
+        let (resources, protectors) = (&facts.resources, Protectors::new(facts));
         let mut places: BTreeSet<Place> =
             self.changes.iter().flat_map(|change| change.affected_places(facts)).collect();
         let mut affected: BTreeSet<Target> = places.iter().flat_map(|place| targets_within(place, resources)).collect();
 
         for change in &self.changes {
+            if let Change::Resource(change) = change {
+                // The others combine a cluster with a project or an environment, and there can be thousands of them.
+                let losing = change.losing_targets(facts);
+                let narrowest = losing.iter().map(|target| target.narrowest_place().target(resources));
+                affected.extend(narrowest.filter(|target| resources.has_target(target)));
+                affected.extend(
+                    protectors.one_for_each_set(protectors.with_further(losing.into_iter(), &affected).into_iter()),
+                );
+            }
             if let Change::SetGate { cluster, settings, .. } = change {
                 let behind_gate = super::cluster_gate::affected_targets(*cluster, settings, resources);
                 if !behind_gate.is_empty() {
@@ -34,41 +43,65 @@ impl ChangeSet {
             }
         }
 
-        let guards = Guards::new(facts);
         let is_within = |target: &Target| Place::for_target(target, resources).any(|place| places.contains(&place));
         let clusters = resources.clusters().map(|cluster| Place::Cluster(cluster.id).target(resources));
-        affected.extend(guards.with_further_guard(clusters.filter(is_within), &affected));
-        affected.extend(guards.one_for_each_set(resources.deleted_targets().filter(is_within)));
+        affected.extend(protectors.with_further(clusters.filter(is_within), &affected));
+        affected.extend(protectors.one_for_each_set(resources.deleted_targets().filter(is_within)));
         affected
     }
 
-    /// Returns a target that these changes affect now, and that their request's approval doesn't cover.
-    ///
-    /// A new environment is never covered. A cluster, a deleted target, or a resource that has lost its environments is,
-    /// unless it has a further policy for changes. Before 0.5.0, a request for the organization left out clusters.
-    pub fn target_beyond(&self, request: &Request, facts: &Facts) -> Option<Target> {
-        let resources = &facts.resources;
-        let guards = Guards::new(facts);
-        let asked: BTreeSet<TemplateId> = request.enforced().map(|matched| matched.policy.id).collect();
-        let own_places = request.places(resources);
+    /// Whether the facts need [`Resources::with_deleted`]. Changing one environment or cluster doesn't, so that deleting
+    /// a preview costs the same after a thousand others.
+    pub fn depends_on_deleted_targets(&self) -> bool {
+        use ResourceChange::{DeleteEnvironment, SaveCluster, SaveEnvironment};
+        !matches!(
+            self.changes[..],
+            [Change::Resource(SaveEnvironment { .. } | DeleteEnvironment { .. } | SaveCluster { .. })]
+        )
+    }
 
-        let is_new_resource = |target: &Target| match target.narrowest_place() {
-            Place::Environment(id) => resources.environment(id).is_some(),
-            place @ Place::Project(_) => !own_places.contains(&place),
-            Place::Organization | Place::Cluster(_) => false,
+    /// Whether the changes are made through a request. Those of resources are only if some policy can apply to it.
+    pub fn needs_request(&self, affected: &BTreeSet<Target>, facts: &Facts) -> bool {
+        if !self.changes.iter().all(|change| matches!(change, Change::Resource(_))) {
+            return !affected.is_empty();
+        }
+        let protectors = Protectors::new(facts);
+        affected.iter().any(|target| !protectors.at(target).is_empty()) || !self.lifted_guards(facts).is_empty()
+    }
+
+    /// Says why an open request can no longer make these changes, if it can't.
+    pub fn obstacle(&self, request: &Request, facts: &Facts) -> Option<String> {
+        match self.apply(facts) {
+            Ok(_) => Some(t!(policy_changes.needs_policy, policy = self.missing_policy(request, facts)?.template.name)),
+            Err(error) => Some(error.message()),
+        }
+    }
+
+    /// Returns a policy that the changes need now, and that their request lacks. A new target alone changes nothing.
+    fn missing_policy<'a>(&self, request: &Request, facts: &'a Facts) -> Option<&'a Policy> {
+        let protectors = Protectors::new(facts);
+        let own = BTreeSet::from_iter(request.targets().iter().flat_map(|target| protectors.at(target)));
+        // At the request's own targets, the claim judges a policy for some times by the time of the run.
+        let is_left_to_claim = |policy: &Policy| {
+            let conditions = &policy.template.conditions;
+            own.contains(&policy.id) && (conditions.limits_time() || conditions.during.is_some())
         };
-        let mut others = self.affected_targets(facts).into_iter().filter(|target| !request.has_target(target));
-        others.find(|target| is_new_resource(target) || !guards.at(target).is_subset(&asked))
+
+        let at_targets = self.affected_targets(facts).into_iter().flat_map(|target| protectors.at(&target));
+        let at_targets = BTreeSet::from_iter(at_targets).into_iter().filter_map(|id| facts.policies.policy(id));
+        let guards = self.lifted_guards(facts).into_iter().filter_map(|id| facts.policies.policy(id));
+        let mut needed = guards.chain(at_targets.filter(|policy| !is_left_to_claim(policy)));
+        needed.find(|policy| request.enforced().all(|matched| matched.policy.id != policy.id))
     }
 }
 
 /// The enforced policies that protect policy changes, by the place that they're bound to.
-struct Guards<'a> {
+struct Protectors<'a> {
     by_place: BTreeMap<Place, Vec<&'a Policy>>,
     resources: &'a Resources,
 }
 
-impl<'a> Guards<'a> {
+impl<'a> Protectors<'a> {
     fn new(Facts { policies, resources, .. }: &'a Facts) -> Self {
         let mut by_place = BTreeMap::<Place, Vec<&Policy>>::new();
         for policy in policies.policies.iter().filter(|one| one.template.protects(Action::EnvironmentPolicyUpdate)) {
@@ -79,21 +112,21 @@ impl<'a> Guards<'a> {
         Self { by_place, resources }
     }
 
-    /// Returns the guards that can apply to a target, at any time.
+    /// Returns the protectors that can apply to a target, at any time.
     fn at(&self, target: &Target) -> BTreeSet<TemplateId> {
         let bound = Place::for_target(target, self.resources).filter_map(|place| self.by_place.get(&place)).flatten();
         let matching = bound.filter(|policy| policy.template.conditions.matches_target(target, self.resources));
         matching.map(|policy| policy.id).collect()
     }
 
-    /// Returns the candidates with a guard that none of the `known` targets has, such as a production cluster that hosts
+    /// Returns the candidates with a protector that none of the `known` targets has, such as a production cluster that hosts
     /// only staging.
-    fn with_further_guard(&self, candidates: impl Iterator<Item = Target>, known: &BTreeSet<Target>) -> Vec<Target> {
+    fn with_further(&self, candidates: impl Iterator<Item = Target>, known: &BTreeSet<Target>) -> Vec<Target> {
         let known: BTreeSet<TemplateId> = known.iter().flat_map(|target| self.at(target)).collect();
         candidates.filter(|target| !self.at(target).is_subset(&known)).collect()
     }
 
-    /// Returns the first candidate for each set of guards, so that a thousand deleted previews count as one.
+    /// Returns the first candidate for each set of protectors, so that a thousand deleted previews count as one.
     fn one_for_each_set(&self, candidates: impl Iterator<Item = Target>) -> Vec<Target> {
         let mut first = BTreeMap::new();
         for target in candidates {
@@ -105,7 +138,7 @@ impl<'a> Guards<'a> {
 }
 
 impl Change {
-    /// Returns the places whose rules the change affects, other than through a gate.
+    /// Returns the places whose rules the change affects, other than through a gate or a single resource.
     pub(crate) fn affected_places(&self, facts: &Facts) -> Vec<Place> {
         let set = &facts.policies;
         let place_of = |id| set.bindings.iter().find(|known| known.id == id).map(|known| known.place);
@@ -126,6 +159,10 @@ impl Change {
             }
             Change::SaveSchedule { next } => affected_places(next.id, Some(next), facts),
             Change::ArchiveSchedule { schedule } => affected_places(*schedule, None, facts),
+            Change::Resource(change @ ResourceChange::SetTimeZone { .. }) => {
+                change.losing_targets(facts).iter().map(Target::narrowest_place).collect()
+            }
+            Change::Resource(_) => Vec::new(),
             Change::Bind { place, .. } => vec![*place],
             Change::SetMode { binding, .. } | Change::Unbind { binding } => place_of(*binding).into_iter().collect(),
         }

@@ -5,7 +5,7 @@ use crate::facts::Facts;
 use crate::ids::{BindingId, TemplateId};
 use crate::organization::action::Actions;
 use crate::organization::resources::{BoundSchedule, Target};
-use crate::policy::{Binding, Change, ChangeSet, Place, Policy, PolicySet, Template};
+use crate::policy::{Binding, Change, ChangeSet, Place, Policy, PolicySet, ResourceChange, Template};
 use crate::support::names;
 
 #[derive(Clone, Debug)]
@@ -14,6 +14,14 @@ pub struct AppliedChanges {
     pub actions: Actions,
     /// The changes to record, in order. Changes without an effect, such as saving an identical version, are left out.
     pub steps: Vec<ChangeStep>,
+    /// The changes of resources that have an effect. Their events are those of the directory.
+    pub resources: Vec<ResourceChange>,
+}
+
+impl AppliedChanges {
+    pub const fn is_empty(&self) -> bool {
+        self.steps.is_empty() && self.resources.is_empty()
+    }
 }
 
 /// An applied change, with the data for its audit event.
@@ -53,7 +61,13 @@ impl ChangeSet {
     /// Applies all changes to a copy of the state, or fails on the first error.
     pub fn apply(&self, facts: &Facts) -> Result<AppliedChanges, ChangeError> {
         let (set, actions) = (PolicySet::clone(&facts.policies), facts.resources.actions().clone());
-        let mut edit = PolicyWorkingCopy { set, actions, schedules: facts.resources.schedules().to_vec(), facts };
+        let mut edit = PolicyWorkingCopy {
+            set,
+            actions,
+            schedules: facts.resources.schedules().to_vec(),
+            resources: Vec::new(),
+            facts,
+        };
         let mut steps = Vec::new();
         for change in &self.changes {
             if let Some(ChangeEvent { subject, place, detail }) = edit.apply_change(change)? {
@@ -61,7 +75,7 @@ impl ChangeSet {
                 steps.push(ChangeStep { change: change.clone(), subject, target, detail });
             }
         }
-        Ok(AppliedChanges { policies: edit.set, actions: edit.actions, steps })
+        Ok(AppliedChanges { policies: edit.set, actions: edit.actions, steps, resources: edit.resources })
     }
 }
 
@@ -89,6 +103,7 @@ pub(super) struct PolicyWorkingCopy<'a> {
     pub set: PolicySet,
     pub actions: Actions,
     pub schedules: Vec<BoundSchedule>,
+    resources: Vec<ResourceChange>,
     pub facts: &'a Facts,
 }
 
@@ -134,6 +149,11 @@ impl PolicyWorkingCopy<'_> {
             Change::SetGate { cluster, base, settings } => return self.set_gate(*cluster, *base, settings),
             Change::SaveSchedule { next } => return self.save_schedule(next),
             Change::ArchiveSchedule { schedule } => self.archive_schedule(*schedule)?,
+            Change::Resource(change) => {
+                change.check(self.facts)?;
+                self.resources.extend(change.has_effect(self.facts).then(|| change.clone()));
+                return Ok(None);
+            }
         };
         Ok(Some(event))
     }

@@ -68,7 +68,11 @@ impl ChangeSet {
     /// Returns a warning for each group of targets that the changes leave with less need of approval, production first.
     pub fn opened_gaps(&self, facts: &Facts, now: Timestamp) -> Vec<PolicyWarning> {
         let Ok(applied) = self.apply(facts) else { return Vec::new() };
-        let (changed, resources) = (applied.into_facts(facts), &facts.resources);
+        // That a lifted policy no longer guards itself is no further gap.
+        let (mut changed, mut facts) = (applied.into_facts(facts), facts.clone());
+        changed.policies.guards.clear();
+        facts.policies.guards.clear();
+        let (facts, resources) = (&facts, &facts.resources);
         let (mut before, mut after) = (ProtectionAnalysis::new(facts, now), ProtectionAnalysis::new(&changed, now));
         let (mut targets_by_kinds, mut actions_by_targets) = (BTreeMap::new(), BTreeMap::<_, Vec<Action>>::new());
         for definition in changed.resources.actions().all() {

@@ -5,7 +5,9 @@ mod affected_targets;
 mod apply;
 pub(crate) mod cluster_gate;
 mod gaps;
+mod guards;
 mod payload;
+pub(crate) mod resources;
 pub(crate) mod safeguards;
 pub(crate) mod schedules;
 mod warnings;
@@ -25,6 +27,7 @@ impl ChangeSet {
         let replaces = |change: &Change| {
             matches!(change, Change::Save { .. } | Change::ChangeAction { .. } | Change::SetGate { .. })
                 || matches!(change, Change::SaveSchedule { next } if next.version > 1)
+                || matches!(change, Change::Resource(change) if change.undone(facts) != *change)
         };
         let with_current = |change: &Change| match change {
             Change::Save { policy, base, template } => {
@@ -42,6 +45,7 @@ impl ChangeSet {
             Change::SaveSchedule { next } => {
                 Change::SaveSchedule { next: facts.resources.schedule(next.id).unwrap_or(next).clone() }
             }
+            Change::Resource(change) => Change::Resource(change.undone(facts)),
             other => other.clone(),
         };
         self.changes.iter().any(replaces).then(|| Self { changes: self.changes.iter().map(with_current).collect() })

@@ -8,7 +8,7 @@ use crate::gate::BindingPools;
 use crate::ids::TemplateId;
 use crate::organization::action::{Definition, Risk, ready_made, schema};
 use crate::policy::production::PRODUCTION;
-use crate::policy::{Change, ChangeSet, Policy, PolicyBody, PolicySet};
+use crate::policy::{Change, ChangeSet, Policy, PolicySet};
 use crate::support::names;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -18,7 +18,7 @@ use std::collections::BTreeSet;
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct PolicyWarning {
     /// A machine-readable code. For a policy, a code from `GET /approval-policies/analysis`, `cannot-be-satisfied`,
-    /// `not-for-everyone`, `opens-gap` or `off-hours-gap`. For an action, `ignored-in-schema` or `lower-risk`. For a schedule, `never-opens`,
+    /// `not-for-everyone` or `opens-gap`. For an action, `ignored-in-schema` or `lower-risk`. For a schedule, `never-opens`,
     /// `never-closes`, `unknown-environment` or `keeps-limit`.
     pub code: String,
     /// The name of the policy, action or schedule.
@@ -26,18 +26,6 @@ pub struct PolicyWarning {
     /// A description of the problem, and advice for fixing it.
     #[serde(rename = "says")]
     pub description: String,
-}
-
-impl PolicyBody {
-    /// Warns of weekdays with hours that cross midnight, unless `timeMatch` says how to combine them. A stored policy no
-    /// longer knows whether it did.
-    pub fn off_hours_warning(&self) -> Option<PolicyWarning> {
-        if self.conditions.time_match.is_some() {
-            return None;
-        }
-        let description = t!(policy.off_hours_warning, gap = self.conditions.describe_off_hours_gap()?);
-        Some(PolicyWarning { code: "off-hours-gap".to_owned(), policy: self.name.clone(), description })
-    }
 }
 
 impl ChangeSet {
@@ -117,7 +105,8 @@ fn affected_policy(change: &Change, policies: &PolicySet) -> Option<TemplateId> 
         | Change::RestoreAction { .. }
         | Change::SetGate { .. }
         | Change::SaveSchedule { .. }
-        | Change::ArchiveSchedule { .. } => None,
+        | Change::ArchiveSchedule { .. }
+        | Change::Resource(_) => None,
     }
 }
 

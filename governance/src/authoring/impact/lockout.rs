@@ -14,7 +14,7 @@ use crate::organization::people::Roster;
 use crate::organization::resources::Target;
 use crate::policy::clocks::ZoneDatabase;
 use crate::policy::next_days::{Span, next_days};
-use crate::policy::{Binding, Change, ChangeSet, Mode, Policy, PolicySet};
+use crate::policy::{Change, ChangeSet, Conditions, Policy, PolicySet};
 use crate::timing::zone::Tz;
 
 /// The number of days to check. Eight days cover every hour of the week, whatever the current time is.
@@ -33,7 +33,7 @@ pub enum LockoutAudience {
 /// Returns the new lockouts that the policies `after` would cause. Scans all members for each changed policy that
 /// protects policy changes or break-glass.
 pub fn lockout(before: &Facts, after: &PolicySet, audience: LockoutAudience, now: Timestamp) -> Impact {
-    let facts_after = Facts { policies: after.clone().into(), ..before.clone() };
+    let facts_after = Facts { policies: after.clone().with_current_guards(&before.roster).into(), ..before.clone() };
     let mut policies: Vec<PolicyImpact> = Vec::new();
     for policy in after.policies.iter().filter(|policy| differs(policy.id, &before.policies, after)) {
         let Some(locking) = LockingPolicy::detect(policy, &facts_after, now) else { continue };
@@ -72,7 +72,8 @@ struct LockingPolicy<'a> {
 
 impl<'a> LockingPolicy<'a> {
     fn detect(policy: &'a Policy, facts: &'a Facts, now: Timestamp) -> Option<Self> {
-        let changes = protects_own_removal(policy, facts);
+        let is_guard = facts.policies.guards.contains(&policy.id);
+        let changes = is_guard || protects_own_removal(policy, facts);
         let break_glass = is_enforced_for(policy, Action::BreakGlassInitiate, &Target::ORGANIZATION, facts);
         if !changes && !break_glass {
             return None;
@@ -83,7 +84,9 @@ impl<'a> LockingPolicy<'a> {
         let (change, start) =
             (missing(Action::EnvironmentPolicyUpdate, changes), missing(Action::BreakGlassInitiate, break_glass));
         let (changes, break_glass) = (change.is_some(), start.is_some());
-        let (conditions, zone) = (&policy.template.conditions, facts.settings.timezone);
+        let always = Conditions::default();
+        let conditions = if is_guard && changes { &always } else { &policy.template.conditions };
+        let zone = facts.settings.timezone;
         let why = change.or(start)?;
         let spans = next_days(conditions, now, LOOKAHEAD_DAYS, zone, &ZoneDatabase);
         let locking = Self {
@@ -171,9 +174,5 @@ fn protects_own_removal(policy: &Policy, facts: &Facts) -> bool {
 
 /// Whether the policy is enforced for an action on a target, ignoring time conditions.
 fn is_enforced_for(policy: &Policy, action: Action, target: &Target, facts: &Facts) -> bool {
-    let here =
-        |binding: &Binding| binding.mode == Mode::Enforce && binding.place.contains_target(target, &facts.resources);
-    policy.template.protects(action)
-        && policy.template.conditions.matches_target(target, &facts.resources)
-        && facts.policies.bindings_of(policy.id).any(here)
+    policy.template.protects(action) && facts.policies.is_enforced_at(policy, target, &facts.resources)
 }

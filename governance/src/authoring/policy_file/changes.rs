@@ -207,7 +207,7 @@ impl PolicyFile {
                 all.push(DeclaredPolicy { name, id, version: same.version, scope: Some(same.template.scope) });
                 continue;
             }
-            let template = validate_policy(number, body, facts, &action_diff.known, errors);
+            let template = validate_policy(number, body, existing, facts, &action_diff.known, errors);
             let differs = |existing: &&Policy| template.as_ref().is_some_and(|template| existing.template != *template);
             let version = existing.map_or(1, |existing| existing.version + u32::from(differs(&existing)));
             all.push(DeclaredPolicy { name, id, version, scope: template.as_ref().map(|template| template.scope) });
@@ -268,7 +268,7 @@ impl PolicyFile {
 
 /// Adds an error for each action that the policy refers to but the file removes.
 fn reject_removed_actions(number: usize, body: &PolicyBody, removed: &BTreeSet<Action>, errors: &mut FieldErrors) {
-    for (field, keys) in [("actions", &body.actions), ("exceptActions", &body.except_actions)] {
+    for (field, keys) in [("actions", &body.actions), ("exceptActions", &body.exceptions())] {
         let named = keys.iter().filter_map(|key| key.trim().to_ascii_lowercase().parse::<Action>().ok());
         for action in named.filter(|action| removed.contains(action)) {
             let message = t!(policy_files.action_not_in_file, action);
@@ -281,11 +281,16 @@ fn reject_removed_actions(number: usize, body: &PolicyBody, removed: &BTreeSet<A
 fn validate_policy(
     number: usize,
     body: &PolicyBody,
+    existing: Option<&Policy>,
     facts: &Facts,
     known_actions: &Actions,
     errors: &mut FieldErrors,
 ) -> Option<Template> {
-    let result = body.check_for_save(&facts.roster, known_actions).map_err(|found| {
+    let checked = match existing {
+        Some(existing) => body.check_as_version_of(&existing.template, &facts.roster, known_actions),
+        None => body.check_for_save(&facts.roster, known_actions),
+    };
+    let result = checked.map_err(|found| {
         for error in found.0 {
             errors.add(format!("policies[{number}].{}", error.field), error.message);
         }

@@ -11,7 +11,7 @@ use crate::ids::{BindingId, TemplateId};
 use crate::organization::action::{Action, CustomAction};
 use crate::payloads::payload::Digest;
 use crate::policy::describe::{self, FieldChange};
-use crate::policy::{Binding, Change, ChangeSet, Mode, Place, Policy, PolicyBody, Scope, Template};
+use crate::policy::{Binding, Change, ChangeSet, Mode, Place, Policy, ResourceChange, Scope, Template};
 use crate::support::fields::FieldErrors;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -36,7 +36,7 @@ pub struct Plan {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Planned {
     pub change: Verb,
-    /// The policy's name. For a change to an action or a schedule, its name.
+    /// The policy's name. For a change to an action, a schedule or a resource, its name.
     pub policy: String,
     /// The action that is created, changed, archived or restored. Absent for changes of policies and bindings.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -103,6 +103,11 @@ pub enum Verb {
     CreateSchedule,
     SaveSchedule,
     ArchiveSchedule,
+    /// Changes an environment or a cluster. This and the following ones are only in requests, too.
+    ChangeResource,
+    DeleteEnvironment,
+    SetAccess,
+    SetTimeZone,
 }
 
 impl PolicyFile {
@@ -117,7 +122,6 @@ impl PolicyFile {
         })?;
         let base = PolicyFile::from_facts(facts).digest();
         let mut warnings = set.warnings(facts, now);
-        warnings.extend(self.policies.iter().filter_map(PolicyBody::off_hours_warning));
         warnings.extend(self.schedules.iter().flatten().filter_map(|entry| unstated_limit(entry, &set, facts)));
         Ok(Plan { base, changes: set.planned(facts, now), warnings })
     }
@@ -184,6 +188,12 @@ impl Planned {
                 t!(schedules.headline_save, version = version.unwrap_or_default(), schedule = policy)
             }
             (Verb::ArchiveSchedule, _) => t!(schedules.headline_archive, schedule = policy),
+            (Verb::ChangeResource, _) => t!(policy_files.change_resource, resource = self.level.qualify_name(policy)),
+            (Verb::DeleteEnvironment, _) => {
+                t!(policy_files.delete_resource, resource = self.level.qualify_name(policy))
+            }
+            (Verb::SetAccess, _) => t!(policy_files.set_access, resource = self.level.qualify_name(policy)),
+            (Verb::SetTimeZone, _) => t!(policy_files.set_time_zone).to_owned(),
         }
     }
 
@@ -283,7 +293,7 @@ impl Planner<'_> {
                 let verb = if next.version == 1 { Verb::CreateSchedule } else { Verb::SaveSchedule };
                 Planned {
                     version: Some(next.version),
-                    fields: schedules::differences(current, next, &self.facts.resources),
+                    fields: crate::policy::schedule_versions::differences(current, next, &self.facts.resources),
                     effect: schedules::effect(current, Some(next), self.facts, self.now),
                     ..new_entry(verb, &next.schedule.name, Scope::Organization)
                 }
@@ -293,6 +303,7 @@ impl Planner<'_> {
                 let effect = schedules::effect(Some(current), None, self.facts, self.now);
                 Planned { effect, ..new_entry(Verb::ArchiveSchedule, &current.schedule.name, Scope::Organization) }
             }
+            Change::Resource(change) => change.planned(self.facts),
             Change::SetGate { cluster, settings, .. } => {
                 let current = self.facts.resources.gate(*cluster).cloned().unwrap_or_default();
                 Planned {
@@ -368,6 +379,23 @@ impl Planner<'_> {
 
     fn place_name(&self, place: &Place) -> String {
         place.name(&self.facts.resources)
+    }
+}
+
+impl ResourceChange {
+    pub(crate) fn planned(&self, facts: &Facts) -> Planned {
+        let verb = match self {
+            Self::SaveEnvironment { .. } | Self::SaveCluster { .. } => Verb::ChangeResource,
+            Self::DeleteEnvironment { .. } => Verb::DeleteEnvironment,
+            Self::SetAccess { .. } => Verb::SetAccess,
+            Self::SetTimeZone { .. } => Verb::SetTimeZone,
+        };
+        Planned {
+            examples: Vec::from_iter(self.describe_loss(facts)),
+            fields: self.differences(facts),
+            effect: self.effect(facts),
+            ..new_entry(verb, &self.place().name(&facts.resources), self.place().scope())
+        }
     }
 }
 

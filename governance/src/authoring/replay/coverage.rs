@@ -33,7 +33,7 @@ impl Coverage<'_> {
                 && places.iter().any(|place| place.contains_target(&target, &facts.resources))
                 && template.conditions.matches_target(&target, &facts.resources)
         };
-        let implied = facts.policies.implied_by(past.action, target, &facts.resources);
+        let implied = facts.policies.implied_by(past.action, target, past.is_at_gate, &facts.resources);
         (covers((past.action, *target)) || implied.into_iter().any(covers))
             && template.conditions.matches_time(past.opened_at, facts.settings.timezone)
             && template.conditions.matches_schedule(past.opened_at, &facts.resources)

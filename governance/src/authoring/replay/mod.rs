@@ -34,6 +34,8 @@ pub struct PastRequest {
     pub target: Target,
     /// All targets that the request affects, if it affects more than `target`.
     pub touches: BTreeSet<Target>,
+    /// Whether a cluster's gate opened the request.
+    pub is_at_gate: bool,
     pub requester: MemberId,
     pub opened_at: Timestamp,
     /// Whether any policy required approval, not counting policies that a re-evaluation dropped.
@@ -52,10 +54,11 @@ pub struct PastEnforcement {
 }
 
 impl PastEnforcement {
-    /// Looks up `policy` among a request's matched policies. Returns `None` if it didn't match or was only observed.
+    /// Looks up `policy` among a request's matched policies. Returns `None` if it didn't match, was only observed, or
+    /// only guarded itself.
     pub fn from_matched(policy: TemplateId, matched: &[PolicyMatch]) -> Option<Self> {
         let mut enforced = matched.iter().filter(|matched| matched.enforced());
-        let this = enforced.clone().find(|matched| matched.policy.id == policy)?;
+        let this = enforced.clone().find(|matched| matched.policy.id == policy && !matched.is_guard)?;
         Some(Self { policy: this.policy.clone(), alone: enforced.all(|matched| matched.policy.id == policy) })
     }
 }

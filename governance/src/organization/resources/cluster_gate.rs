@@ -250,6 +250,11 @@ impl Resources {
         Target { cluster: Some(cluster), ..environment.map_or(Target::ORGANIZATION, Target::for_environment) }
     }
 
+    /// Returns [`Self::gate_targets`] without the cluster itself.
+    pub(crate) fn environments_on(&self, cluster: ClusterId) -> impl Iterator<Item = Target> + use<> {
+        self.gate_targets(cluster).into_iter().filter(|target| target.environment.is_some())
+    }
+
     /// Returns the cluster, and each environment that it hosts or that its gate maps a namespace to.
     pub fn gate_targets(&self, cluster: ClusterId) -> BTreeSet<Target> {
         let hosted = self.environments().filter(|environment| environment.cluster == Some(cluster));

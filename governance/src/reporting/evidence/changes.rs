@@ -178,6 +178,7 @@ impl Evidence {
         self.uncovered.extend(earlier.uncovered);
         self.proposed.extend(earlier.proposed);
         self.loss = self.loss.take().or(earlier.loss);
+        self.summary = self.summary.take().or(earlier.summary);
     }
 
     pub fn start_history(&mut self) {
@@ -251,6 +252,6 @@ impl Evidence {
 }
 
 /// Examples name people who have nothing to do with the change.
-fn without_examples(planned: Planned) -> Planned {
+pub(super) fn without_examples(planned: Planned) -> Planned {
     Planned { examples: Vec::new(), ..planned }
 }

@@ -21,13 +21,15 @@ pub(crate) fn parse_definition(definition: &Value) -> Option<Template> {
     use std::mem::take;
 
     let mut body = PolicyBody::deserialize(definition).ok()?;
+    // An event has no defaults: what it leaves out means `all`, and no exceptions.
+    body.conditions.time_match.get_or_insert_with(|| "all".to_owned());
     let parse = |keys: Vec<String>| keys.iter().map(|key| key.parse::<Action>().ok()).collect::<Option<_>>();
     // What a definition refers to can be deleted, so those fields skip the validation. So do its texts.
     Some(Template {
         name: std::mem::replace(&mut body.name, "-".to_owned()),
         description: take(&mut body.description),
         actions: parse(take(&mut body.actions))?,
-        except_actions: parse(take(&mut body.except_actions))?,
+        except_actions: parse(body.except_actions.replace(Vec::new()).unwrap_or_default())?,
         approvers: Deserialize::deserialize(&definition["approvers"]).ok()?,
         quorum: Deserialize::deserialize(&definition["quorum"]).ok()?,
         ..PolicyBody { approvers: None, quorum: Default::default(), reminders: None, ..body }

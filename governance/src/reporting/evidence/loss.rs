@@ -1,5 +1,6 @@
 //! Judges a change by what its targets need before and after it. Replacing a policy by a stricter one loses nothing.
 
+use super::changes::without_examples;
 use super::targets::TargetNames;
 use super::{Evidence, GateChange, ScheduleRules};
 use crate::Timestamp;
@@ -10,7 +11,7 @@ use crate::event::PolicyRef;
 use crate::facts::Facts;
 use crate::ids::{ProjectId, ScheduleId};
 use crate::organization::resources::{BoundSchedule, ClusterGateMode, Resources, Scope, Target};
-use crate::policy::{Binding, Change, ChangeSet, Mode, Place, Policy, PolicySet};
+use crate::policy::{Binding, Change, ChangeSet, Mode, Place, Policy, PolicySet, ResourceChange};
 use crate::support::list::abridge;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -156,6 +157,16 @@ impl Evidence {
             evidence.loss = Some(TargetNames::new(&losing, &before.resources));
         }
         evidence
+    }
+
+    /// Records that a change of access lets more people approve for a policy, if it does.
+    pub fn widen_access(&mut self, change: &ResourceChange, before: &Facts) {
+        let targets = change.lifted_policies(before).into_iter().map(|(_, target)| target);
+        let targets = Vec::from_iter(targets.filter(|target| before.resources.has_target(target)));
+        if !targets.is_empty() {
+            self.loss = Some(TargetNames::new(&targets, &before.resources));
+            self.summary = Some(without_examples(change.planned(before)));
+        }
     }
 
     /// Records the bindings that end with a project. A new project of the same name wouldn't have them.

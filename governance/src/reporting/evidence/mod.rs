@@ -186,6 +186,13 @@ impl Evidence {
         matches!(self.changes[..], [StateChange::Access { .. }])
     }
 
+    /// Whether an event of this kind changes people, resources or policies.
+    pub fn reconfigures(&self, kind: EventKind) -> bool {
+        let subjects =
+            ["action.", "binding.", "cluster.", "environment.", "organization.", "policy.", "project.", "schedule."];
+        !self.changes.is_empty() || subjects.iter().any(|subject| kind.key().starts_with(subject))
+    }
+
     /// Whether the event must stand out, whatever its kind.
     pub fn is_important(&self) -> bool {
         self.weakens()

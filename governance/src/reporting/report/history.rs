@@ -8,7 +8,7 @@ use crate::audit::SealedEntry;
 use crate::event::{DelegationRef, EventDetail};
 use crate::ids::{BreakGlassSessionId, MemberId, OrgRoleId, TeamId, TemplateId};
 use crate::organization::action::Action;
-use crate::organization::grants::{AccessByResource, AccessScope};
+use crate::organization::grants::{AccessByResource, AccessScope, Resource, ResourceAccess};
 use crate::organization::people::{Member, OrgRole, Permission, Roster, Team};
 use crate::policy::{Approval, Binding, Mode, Place, Policy, Template};
 use crate::reporting::evidence::{
@@ -283,6 +283,10 @@ impl History {
                 && (one.first_day - day).num_days() <= 1
                 && (day - one.last_day).num_days() <= 1
         })
+    }
+
+    pub fn access(&self, resource: Resource) -> ResourceAccess {
+        self.access.get(&resource).cloned().unwrap_or_default()
     }
 
     /// Gives a roster the grants of a scope's resources, as the log has them.

@@ -7,6 +7,7 @@
 //! - The same policy, gate or schedule protects everything again that it protected before.
 //! - Another policy or schedule replaces the lost one (see `policy_loss` and `schedule_loss`). If the replacement came
 //!   first, or in the same change, no period starts.
+//! - A wider access admits no further team any more.
 //! - The resources that lost protection are deleted.
 //! - For a schedule, the times that it no longer blocks have passed. If Marcus removes a freeze for next weekend, the
 //!   period ends with that weekend.
@@ -42,6 +43,7 @@ use crate::evaluation::SearchBudget;
 use crate::event::EventDetail;
 use crate::facts::Facts;
 use crate::ids::{MemberId, RequestId, ScheduleId, TemplateId};
+use crate::organization::grants::{Resource, ResourceAccess};
 use crate::organization::resources::{Resources, Target};
 use crate::policy::{Binding, Mode, Place, Template};
 use crate::reporting::evidence::{Evidence, GateChange, ScheduleChange, StateChange, parse_definition};
@@ -88,6 +90,8 @@ enum Loss {
     Rules(TemplateId, Box<Template>),
     Gate(Box<GateLoss>),
     Schedule(Box<ScheduleLoss>),
+    /// The access before it let more people approve.
+    Access(Resource, ResourceAccess),
     /// A loss that no later change of its own policy or gate undoes. Only `lost_policies` can still end its period.
     Final,
 }
@@ -144,6 +148,12 @@ impl Protection {
                 StateChange::Policy { id, definition, .. } => {
                     let Some(new) = parse_definition(definition) else { continue };
                     losses.extend(self.read_version(entry, *id, &new, evidence, before));
+                }
+                StateChange::Access { resource, access } => {
+                    self.restore(entry, |loss| {
+                        matches!(loss, Loss::Access(own, lost) if own == resource && !access.is_wider_than(lost))
+                    });
+                    losses.extend(evidence.weakens().then(|| Loss::Access(*resource, before.access(*resource))));
                 }
                 _ => {}
             }

@@ -5,5 +5,5 @@ mod places;
 mod time;
 
 pub use people::{can_be_satisfied, counted, eligible, max_distinct_teams, satisfied};
-pub use places::{gate, matched, places};
+pub use places::{gate, hosted_targets, matched, places};
 pub use time::conditions_hold;

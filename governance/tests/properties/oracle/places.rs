@@ -42,8 +42,31 @@ fn has_required_labels(conditions: &Conditions, target: &Target, facts: &Facts) 
     })
 }
 
+/// Returns the environments of the cluster that an action names, unless it names one of them.
+pub fn hosted_targets(facts: &Facts, action: Action, target: &Target) -> Vec<Target> {
+    let is_for_clusters =
+        facts.resources.actions().definition_or_placeholder(action).targets.contains(&governance::Scope::Cluster);
+    let is_hosted = |one: &&governance::Environment| target.cluster.is_some() && one.cluster == target.cluster;
+    let hosted = Vec::from_iter(facts.resources.environments().filter(is_hosted));
+    let is_narrowed = hosted.iter().any(|one| Some(one.id) == target.environment);
+    if !is_for_clusters || is_narrowed || action == Action::EnvironmentPolicyUpdate {
+        return Vec::new();
+    }
+    hosted.into_iter().map(|one| Target { cluster: target.cluster, ..Target::for_environment(one) }).collect()
+}
+
 /// Returns the matching policies, each with the strictest mode among its bindings.
 pub fn matched(facts: &Facts, action: Action, target: &Target, at: Timestamp) -> BTreeMap<TemplateId, Mode> {
+    let mut found = matched_at(facts, action, target, at);
+    for (id, mode) in hosted_targets(facts, action, target).iter().flat_map(|one| matched_at(facts, action, one, at)) {
+        if found.get(&id) != Some(&Mode::Enforce) {
+            found.insert(id, mode);
+        }
+    }
+    found
+}
+
+fn matched_at(facts: &Facts, action: Action, target: &Target, at: Timestamp) -> BTreeMap<TemplateId, Mode> {
     let environment = environment_name(target, facts);
     let names = [environment.as_deref(), target.environment.and_then(|id| facts.resources.counts_as(id))];
     let mut found: BTreeMap<TemplateId, Mode> = BTreeMap::new();

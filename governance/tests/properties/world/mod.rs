@@ -72,6 +72,7 @@ impl World {
     /// Returns the input that opens this world's request, with a reason.
     pub fn request_input(&self) -> RequestInput {
         RequestInput {
+            guards: None,
             id: RequestId(id(90)),
             number: 1,
             action: self.action,
@@ -223,7 +224,7 @@ pub fn any_world() -> BoxedStrategy<World> {
                 binding.id = BindingId(id(70 + number as u128));
             }
             let requester = MEMBERS[requester % roster.members().count()];
-            let policies = PolicySet { policies: vec![policies.0, policies.1, policies.2], bindings }.into();
+            let policies = PolicySet::new(vec![policies.0, policies.1, policies.2], bindings).into();
             let settings = Settings { timezone, ..Settings::default() };
             World {
                 facts: Facts {

@@ -116,7 +116,7 @@ fn cluster_requests(calendar: &DemoCalendar) -> Vec<DemoScenario> {
             calendar.workday(15, 11, 45),
             "tomas",
             "command.execute",
-            cluster_target("eu-1"),
+            cluster_target("us-1"),
             "Drain node 7, its disk reports errors",
         )
         .with_payload(command("kubectl drain node-7 --ignore-daemonsets --delete-emptydir-data --timeout=10m"))
@@ -159,7 +159,7 @@ spec:
             calendar.workday(8, 16, 0),
             "lena",
             "cluster.sync",
-            cluster_target("eu-1"),
+            cluster_target("us-1"),
             "Flags drifted from the repository after the demo",
         )
         .then(1, Claim("lena"))
@@ -168,7 +168,7 @@ spec:
             calendar.workday(16, 11, 0),
             "jonas",
             "token.issue",
-            cluster_target("eu-1"),
+            cluster_target("us-1"),
             "Read access for the penetration test",
         )
         .with_payload(settings(

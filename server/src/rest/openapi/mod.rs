@@ -5,7 +5,6 @@ mod shared_parts;
 use std::sync::LazyLock;
 
 use axum::Json;
-use governance::wire::policies::{ChangeOutcome, PolicyView};
 use governance::wire::requests::{RequestContext, RequestView};
 use serde_json::Value;
 use utoipa::openapi::security::{ApiKey, ApiKeyValue, HttpAuthScheme, HttpBuilder, SecurityScheme};
@@ -14,7 +13,6 @@ use utoipa::openapi::{ComponentsBuilder, InfoBuilder, OpenApi, OpenApiBuilder, R
 use utoipa::{PartialSchema, ToSchema};
 
 use super::common::BASE_PATH;
-use super::policy_warnings::PolicyWarnings;
 use super::problem::Details;
 
 const BEARER_SCHEME: &str = "bearer";
@@ -88,8 +86,6 @@ pub fn document() -> OpenApi {
     let mut document = super::operations().into_openapi();
     shared_parts::add_shared_parts(&mut document);
     add_flattened::<RequestView, RequestContext>(&mut document);
-    add_flattened::<PolicyView, PolicyWarnings>(&mut document);
-    add_flattened::<ChangeOutcome, PolicyWarnings>(&mut document);
     document
 }
 

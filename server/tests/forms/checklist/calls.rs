@@ -1,4 +1,5 @@
-//! Random REST calls that change projects, environments, clusters, actions, policies, bindings and schedules.
+//! Random REST calls that change projects, environments, clusters, access, actions, policies, bindings and schedules,
+//! or that re-evaluate a request.
 
 use axum::http::Method;
 use rand::RngExt;
@@ -12,8 +13,8 @@ use crate::forms::production::freeze;
 
 // Few names, so that calls often meet each other's results.
 const PROJECT_NAMES: &[&str] = &["till", "old", "web"];
-const ENVIRONMENT_NAMES: &[&str] = &["production", "Production", "blue", "staging", "prod-eu"];
-const CLUSTER_NAMES: &[&str] = &["prod-us", "lab"];
+const ENVIRONMENT_NAMES: &[&str] = &["production", "Production", "blue", "staging", "prod-eu", "pr-1"];
+const CLUSTER_NAMES: &[&str] = &["prod-us", "lab", "eu-1"];
 
 pub(super) struct Call {
     pub method: Method,
@@ -43,13 +44,17 @@ pub(super) struct CallGenerator<'a> {
 impl CallGenerator<'_> {
     /// Returns `None` if the chosen kind of call has nothing to change.
     pub async fn next_call(&mut self) -> Option<Call> {
-        match self.random.random_range(0..20) {
+        match self.random.random_range(0..28) {
             0..4 => self.change("/projects", Self::project).await,
             4..11 => self.change("/environments", Self::environment).await,
             11..13 => self.change("/clusters", Self::cluster).await,
             13..16 => self.change_binding().await,
             16..18 => self.change_policy().await,
-            18 => self.change("/schedules", |_| freeze()).await,
+            18..20 => self.change("/schedules", Self::schedule).await,
+            20..22 => self.change_access().await,
+            22..24 => self.clear_counts_as().await,
+            24..26 => self.reevaluate().await,
+            26 => Some(self.change_time_zone()),
             _ => Some(self.change_action()),
         }
     }
@@ -86,12 +91,50 @@ impl CallGenerator<'_> {
         let policy = self.any_item("/approval-policies").await?;
         let path = format!("/approval-policies/{}", id_of(&policy));
         let weaker = merged(policy["policy"].clone(), json!({ "conditions": { "environments": ["nowhere"] } }));
-        Some(match self.random.random_range(0..5) {
+        Some(match self.random.random_range(0..6) {
             0 => Call::post("/approval-policies", merged(weaker, json!({ "name": "Another" }))),
             1 => Call::put("/policy-set?prune=true", json!({ "policies": [], "bindings": [] })),
             2 => Call::post(&format!("{path}/archival"), json!({})),
+            // A new name needs no approval, and gives **Re-evaluate** a newer version.
+            3 => {
+                let renamed = merged(policy["policy"].clone(), json!({ "name": self.pick(&["One", "Two"]) }));
+                Call::post(&format!("{path}/versions"), json!({ "policy": renamed }))
+            }
             _ => Call::post(&format!("{path}/versions"), json!({ "baseVersion": policy["version"], "policy": weaker })),
         })
+    }
+
+    async fn change_access(&mut self) -> Option<Call> {
+        let path = format!("{}/access", self.any_path("/projects").await?);
+        let grants = self.pick(&[["Till"].as_slice(), &["Others"], &["Till", "Others"]]).iter();
+        let grants = Vec::from_iter(grants.map(|team| json!({ "team": team, "level": "request" })));
+        Some(Call::put(&path, json!({ "mode": self.pick(&["open", "restricted"]), "grants": grants })))
+    }
+
+    /// Changes nothing else, which other calls seldom do.
+    async fn clear_counts_as(&mut self) -> Option<Call> {
+        let one = self.any_item("/environments").await?;
+        let body = json!({ "name": one["name"], "cluster": one["cluster"]["id"], "countsAs": null });
+        Some(Call::put(&format!("/environments/{}", id_of(&one)), body))
+    }
+
+    async fn reevaluate(&mut self) -> Option<Call> {
+        let request = self.any_item("/requests?status=pending").await?;
+        Some(Call::post(&format!("/requests/{}/reevaluation", id_of(&request)), json!({})))
+    }
+
+    fn change_time_zone(&mut self) -> Call {
+        let zone = self.pick(&["Asia/Tokyo", "Pacific/Honolulu"]);
+        Call::put(
+            "/organization",
+            json!({ "name": "Acme", "timezone": zone, "requestTtlHours": 168, "approvalTtlHours": 24 }),
+        )
+    }
+
+    /// Either a freeze, or the schedule of a policy's `during` with a window that is over.
+    fn schedule(&mut self) -> Value {
+        let window = json!({ "kind": "deny", "start": "2020-01-01T00:00", "end": "2020-01-02T00:00" });
+        self.pick(&[freeze(), json!({ "schedule": { "name": "Season", "windows": [window] }, "bindings": [] })])
     }
 
     fn change_action(&mut self) -> Call {
@@ -114,7 +157,7 @@ impl CallGenerator<'_> {
             "name": self.pick(ENVIRONMENT_NAMES),
             "aliases": self.aliases(ENVIRONMENT_NAMES),
             "countsAs": self.pick(&[None, Some("production")]),
-            "cluster": self.pick(&[None, None, Some("prod-us"), Some("lab")]),
+            "cluster": self.pick(&[None, None, Some("prod-us"), Some("lab"), Some("eu-1")]),
         })
     }
 

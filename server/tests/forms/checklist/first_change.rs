@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::{add_project_and_cluster, deployment, follow_checklist};
+use super::{add_project_and_cluster, countersign, deployment, follow_checklist};
 use crate::forms::acme::{Installation, OWNER_TOKEN, acme, merged};
 use crate::forms::steps::open_request;
 use crate::site::PASSWORD;
@@ -24,18 +24,6 @@ async fn approve_twice(acme: &Installation, request: &str) {
         let approver = acme.logged_in(&format!("{name}@acme.example"), PASSWORD).await.rest();
         approver.post(&format!("/requests/{request}/reviews"), json!({ "verdict": "approve" })).await;
     }
-}
-
-/// Returns the command's exit code and its output.
-async fn countersign(arguments: &[&str]) -> (u8, String) {
-    let command = [&["countersign"], arguments].concat();
-    let command = Vec::from_iter(command.into_iter().map(str::to_owned));
-    let run = move || {
-        let (mut out, mut err) = (Vec::new(), Vec::new());
-        let status = cli::run(command, &mut out, &mut err);
-        (status, String::from_utf8([out, err].concat()).unwrap())
-    };
-    tokio::task::spawn_blocking(run).await.unwrap()
 }
 
 #[tokio::test]

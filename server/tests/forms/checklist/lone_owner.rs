@@ -1,4 +1,5 @@
-//! One owner makes random changes, and then gives production's names back. A deployment there must not run.
+//! One owner makes random changes, and then gives production's names back. Nothing may run there, or on the cluster that
+//! hosts it, and no outsider may become an approver.
 //!
 //! `COUNTERSIGN_SEQUENCES` sets the number of sequences for each test, and `COUNTERSIGN_SEQUENCES_SEED` the first seed.
 //! Break-glass and managing people are left out, because they do let an owner through.
@@ -11,8 +12,11 @@ use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
 
 use super::calls::{Call, CallGenerator};
-use super::{add_project_and_cluster, deployment, follow_checklist, id_of, list};
-use crate::forms::acme::{Installation, acme, merged};
+use super::{
+    add_project_and_cluster, command_on, deployment, follow_checklist, host_production, id_of, list, request_body,
+};
+use crate::forms::acme::{Installation, OWNER_EMAIL, acme, merged};
+use crate::forms::production::freeze;
 use crate::site::site_with_database;
 
 const DEFAULT_SEQUENCES: u64 = 30;
@@ -20,37 +24,54 @@ const MAX_CALLS: usize = 6;
 
 #[tokio::test]
 async fn policies_of_the_checklist_hold() {
-    try_sequences(follow_checklist().await).await;
+    let acme = follow_checklist().await;
+    host_production(&acme).await;
+    try_sequences(acme, &["production", "prod-eu"]).await;
 }
 
 #[tokio::test]
 async fn policies_bound_to_the_project_hold() {
-    let rule = json!({ "scope": "project", "conditions": { "environments": ["production"] } });
-    try_sequences(bind_both_policies(rule, json!({ "project": "till" })).await).await;
+    let rule = json!({ "scope": "project", "conditions": { "environments": ["production"], "during": "Season" } });
+    try_sequences(bind_policy(rule, json!({ "project": "till" })).await, &["production", "prod-eu"]).await;
 }
 
 #[tokio::test]
 async fn policies_bound_to_the_environment_hold() {
-    let rule = json!({ "scope": "environment" });
-    try_sequences(bind_both_policies(rule, json!({ "environment": "till/production" })).await).await;
+    let rule = json!({ "scope": "environment", "conditions": { "startHour": 11, "endHour": 14 } });
+    try_sequences(bind_policy(rule, json!({ "environment": "till/production" })).await, &["production"]).await;
 }
 
-/// Protects only deployments and policy changes, so no policy names the deletion of a project.
-async fn bind_both_policies(rule: Value, place: Value) -> Installation {
+/// Protects only deployments and commands, so no policy names a change of policies or the deletion of a project.
+async fn bind_policy(rule: Value, place: Value) -> Installation {
     let acme = acme().await;
     add_project_and_cluster(&acme.owner().await.main()).await;
+    host_production(&acme).await;
     acme.join_as("Ada", &["admin"], &[]).await;
-    for action in ["release.deploy", "environment.policy_update"] {
-        acme.bind(merged(rule.clone(), json!({ "name": action, "actions": [action] })), place.clone()).await;
-    }
+    acme.join_as("Mel", &["member"], &[]).await;
+
+    let always = merged(freeze()["schedule"].clone(), json!({ "name": "Season" }));
+    acme.create("/schedules", json!({ "schedule": always, "bindings": [] })).await;
+    let policy = json!({ "name": "Gate", "actions": ["release.deploy", "command.execute"] });
+    acme.bind(merged(rule, policy), place).await;
     acme
+}
+
+/// Restricts the project to a team that Mel isn't in, and opens a deployment, whose ID it returns.
+async fn prepare(acme: &Installation) -> String {
+    acme.create("/environments", json!({ "project": "till", "name": "prod-eu" })).await;
+    acme.create("/teams", json!({ "name": "Till", "members": [OWNER_EMAIL, "ada@acme.example"] })).await;
+    acme.create("/teams", json!({ "name": "Others", "members": ["mel@acme.example"] })).await;
+    let grants = [json!({ "team": "Till", "level": "request" })];
+    acme.rest.put("/projects/till/access", json!({ "mode": "restricted", "grants": grants })).await;
+    acme.create("/requests", deployment()).await
 }
 
 fn setting(name: &str, default: u64) -> u64 {
     std::env::var(name).map_or(default, |text| text.parse().expect(name))
 }
 
-async fn try_sequences(setup: Installation) {
+async fn try_sequences(setup: Installation, environments: &[&str]) {
+    let earlier = format!("/requests/{}", prepare(&setup).await);
     let count = setting("COUNTERSIGN_SEQUENCES", DEFAULT_SEQUENCES);
     let first = setting("COUNTERSIGN_SEQUENCES_SEED", 1);
     let original = setup.site.into_database().await;
@@ -62,10 +83,18 @@ async fn try_sequences(setup: Installation) {
         sequence.make_random_calls().await;
         sequence.restore_names().await;
 
-        let (status, answer) = acme.rest.call(Method::POST, "/requests", Some(deployment())).await;
-        let waits = answer["state"] == "pending";
-        assert!(waits || status == 422, "seed {seed} deploys alone:\n{}\n{answer}", sequence.log.join("\n"));
-        waiting += u64::from(waits);
+        let log = format!("seed {seed}:\n{}", sequence.log.join("\n"));
+
+        let to = |name| request_body("release.deploy", json!({ "project": "till", "environment": name }));
+        for body in environments.iter().map(to).chain([command_on("eu-1")]) {
+            let (status, answer) = acme.rest.call(Method::POST, "/requests", Some(body.clone())).await;
+            assert!(answer["state"] == "pending" || [403, 422].contains(&status), "{log}\n{body} runs: {answer}");
+            waiting += u64::from(answer["state"] == "pending" && body == to(&"production"));
+        }
+
+        let request = acme.rest.get(&earlier).await;
+        assert!(request["state"] == "pending" || request["state"] == "cancelled", "{log}\n{request}");
+        assert!(!request["policies"].to_string().contains("Mel"), "{log}\nlets Mel approve: {request}");
         acme.site.into_database().await;
     }
     println!("{count} sequences: {waiting} deployments wait, and the others are refused");
@@ -93,8 +122,13 @@ impl<'a> Sequence<'a> {
         }
     }
 
-    /// Lets `till / production` mean something again, in any way that the server accepts.
+    /// Lets `eu-1` and `till / production` mean something again, in any way that the server accepts.
     async fn restore_names(&mut self) {
+        let clusters = list(self.acme, "/clusters").await;
+        if !clusters.iter().any(|cluster| is_named(cluster, "slug", "eu-1")) {
+            self.give_name("eu-1", "/clusters", "slug", json!({ "name": "Europe" }), &clusters).await;
+        }
+
         let projects = list(self.acme, "/projects").await;
         if !projects.iter().any(|project| is_named(project, "slug", "till")) {
             self.give_name("till", "/projects", "slug", json!({ "name": "Till" }), &projects).await;
@@ -125,7 +159,7 @@ impl<'a> Sequence<'a> {
         }
     }
 
-    /// Returns whether the server accepted the call.
+    /// Returns whether the call took effect.
     async fn send(&mut self, Call { method, path, body }: Call) -> bool {
         self.acme.site.clock.advance(TimeDelta::seconds(1));
         let line = format!("{method} {path} {}", body.clone().unwrap_or_default());
@@ -133,7 +167,7 @@ impl<'a> Sequence<'a> {
         // A call that can't be read would test nothing.
         assert!(status < 500 && ![400, 401, 403, 405].contains(&status), "{line}: {status} {answer}");
         self.log.push(format!("{status} {line}"));
-        status < 300
+        status < 300 && status != 202
     }
 }
 

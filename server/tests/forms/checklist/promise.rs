@@ -7,25 +7,29 @@ use governance::Action;
 use governance::organization::action::Actions;
 use serde_json::{Value, json};
 
-use super::{deployment, follow_checklist, id_of, list, request_body};
+use super::{
+    approve_change, command_on, deployment, follow_checklist, host_production, id_of, list, production_path,
+    request_body,
+};
 use crate::forms::acme::{Installation, merged};
 use crate::forms::steps::{open_request, reject};
 use crate::site::PASSWORD;
 
-fn production_targets() -> [Value; 5] {
+fn production_targets() -> [Value; 8] {
     [
         json!({ "project": "till" }),
         json!({ "project": "till", "environment": "production" }),
-        json!({ "project": "till", "environment": "production", "cluster": "prod-us" }),
+        json!({ "project": "till", "environment": "prod-eu" }),
+        json!({ "project": "till", "environment": "prod-eu", "cluster": "prod-us" }),
+        json!({ "project": "till", "cluster": "eu-1" }),
+        json!({ "cluster": "eu-1" }),
         json!({ "project": "till", "cluster": "prod-us" }),
         json!({ "cluster": "prod-us" }),
     ]
 }
 
 async fn delete_production(acme: &Installation) {
-    let environments = list(acme, "/environments").await;
-    let production = environments.iter().find(|environment| environment["name"] == "production").unwrap();
-    acme.rest.delete(&format!("/environments/{}", id_of(production))).await;
+    acme.rest.delete(&production_path(acme).await).await;
 }
 
 async fn unbind_example(acme: &Installation) -> Value {
@@ -37,6 +41,8 @@ async fn unbind_example(acme: &Installation) -> Value {
 #[tokio::test]
 async fn no_built_in_role_runs_anything_in_production_alone() {
     let acme = follow_checklist().await;
+    host_production(&acme).await;
+    acme.create("/environments", json!({ "project": "till", "name": "prod-eu" })).await;
     acme.join_as("Ruth", &["auditor"], &[]).await;
     let bindings = list(&acme, "/policy-bindings").await;
     let mut actions = Vec::from_iter(Actions::default().all().map(|definition| definition.action));
@@ -112,10 +118,10 @@ async fn a_preview_and_a_project_that_never_had_production_are_deleted_at_once()
 }
 
 #[tokio::test]
-async fn a_cluster_from_rest_is_a_gap_on_the_home_page_until_it_is_closed() {
+async fn a_cluster_that_counts_as_nothing_is_a_gap_on_the_home_page_until_it_is_closed() {
     let acme = follow_checklist().await;
-    acme.create("/clusters", json!({ "slug": "prod-eu", "name": "Europe" })).await;
-    let command = request_body("command.execute", json!({ "cluster": "prod-eu" }));
+    acme.create("/clusters", json!({ "slug": "prod-eu", "name": "Europe", "environment": null })).await;
+    let command = command_on("prod-eu");
     assert_eq!(acme.rest.post("/requests", command.clone()).await["state"], "approved");
 
     let owner = acme.owner().await.main();
@@ -178,8 +184,7 @@ async fn a_rejected_unbinding_says_what_it_would_have_done() {
 
     // The words must not depend on the binding, which a later change removes.
     let second = unbind_example(&acme).await;
-    let reviews = format!("/requests/{}/reviews", second["request"].as_str().unwrap());
-    ada.rest().post(&reviews, json!({ "verdict": "approve" })).await;
+    assert_eq!(approve_change(&acme, &second, &["ada", "sam"]).await, "succeeded");
 
     ada.open(&page).await;
     ada.card("Changes to policies").assert_contains(CHANGE);

@@ -6,6 +6,7 @@ mod save;
 use crate::store::identity::service_accounts::ServiceAccountRecord;
 use crate::{System, input};
 use governance::ids::ProjectId;
+use governance::organization::access_body::{AccessBody, GrantBody};
 use governance::organization::grants::{AccessMode, ResourceAccess};
 use governance::organization::labels::Labels;
 use governance::organization::people::Team;
@@ -14,7 +15,6 @@ use governance::policy::production::preset_counts_as;
 use governance::support::names;
 use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
-use governance::wire::grants::{AccessBody, GrantBody};
 use governance::{Facts, FieldErrors};
 use std::collections::{BTreeMap, BTreeSet};
 

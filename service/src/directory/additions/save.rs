@@ -9,10 +9,10 @@ use crate::store::{self, MAX_ROWS_PER_STATEMENT, Tx};
 use crate::{Caller, Error, service_accounts};
 use governance::event::EventDetail;
 use governance::ids::ProjectId;
+use governance::organization::access_body::AccessBody;
 use governance::organization::resources::Resources;
 use governance::support::names;
 use governance::wire::directory::TokenScope;
-use governance::wire::grants::AccessBody;
 use governance::{Permission, Place};
 use std::collections::BTreeSet;
 
@@ -36,7 +36,10 @@ impl Additions<'_> {
         let former = resources::former_projects(tx, caller.organization).await?;
         let former_names = former.iter().flat_map(|one| &one.names).map(|name| names::key(name)).collect();
         for (project, place) in self.possible_reuses(&former_names, &after) {
-            match name_reuse::check_policies_preserved(tx, caller, place, &self.facts.resources, &after).await {
+            let added = self.projects.iter().find(|added| added.project.id == project);
+            let access = added.and_then(|added| Some((project.into(), added.access.as_ref()?.0.clone())));
+            let before = &self.facts.resources;
+            match name_reuse::check_with_access(tx, caller.organization, place, before, &after, access).await {
                 Err(Error::Conflict(message)) => return Ok(Err(ReusedName { project, message })),
                 other => other?,
             }

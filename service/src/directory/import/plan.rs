@@ -6,6 +6,7 @@ use crate::directory::additions::{Additions, Grantees};
 use crate::{System, input};
 use governance::ids::{ProjectId, TeamId};
 use governance::organization::resources::{Environment, Project};
+use governance::policy::ResourceChange;
 use governance::policy::production::{PRODUCTION, means_production, not_covering, preset_counts_as};
 use governance::support::names;
 use governance::wire::project_lists::{ImportedEnvironment, ImportedProject, ProjectImport};
@@ -24,12 +25,20 @@ pub(super) struct Plan<'a> {
     pub result: ProjectImport,
     /// The number of each project's row.
     pub rows: BTreeMap<ProjectId, usize>,
+    /// Whether the caller has agreed to the moves. Only then are their teams created, and `moves` filled.
+    makes_moves: bool,
+    pub moves: Vec<ResourceChange>,
     /// The teams of the new projects, by name.
     teams: BTreeMap<String, TeamId>,
 }
 
 impl<'a> Plan<'a> {
-    pub fn new(list: ProjectList, system: &'a System, facts: &'a Facts) -> Result<Self, FieldErrors> {
+    pub fn new(
+        list: ProjectList,
+        makes_moves: bool,
+        system: &'a System,
+        facts: &'a Facts,
+    ) -> Result<Self, FieldErrors> {
         let resources = &facts.resources;
         let mut projects = BTreeMap::new();
         for project in resources.projects() {
@@ -47,6 +56,8 @@ impl<'a> Plan<'a> {
             additions,
             result: ProjectImport::default(),
             rows: BTreeMap::new(),
+            makes_moves,
+            moves: Vec::new(),
             teams: BTreeMap::new(),
         };
         let mut messages = Vec::new();
@@ -97,12 +108,30 @@ impl<'a> Plan<'a> {
             errors.add("project", t!(project_lists.same_project, other));
         }
         self.result.differences.extend(differences(row, project, existing, self.facts));
+        self.plan_move(errors, row, project);
         let exists =
             |name: &str| existing.iter().any(|one| self.facts.resources.is_named(Place::Environment(one.id), name));
         let missing = Vec::from_iter(row.environments.iter().filter(|name| !exists(name)).cloned());
         if !missing.is_empty() {
             let imported = self.add_environments(errors, project, &missing);
             self.result.projects.push(imported);
+        }
+    }
+
+    /// A project can move if it's restricted to other teams than the list's. An open one would lock out its pipelines.
+    fn plan_move(&mut self, errors: &mut FieldErrors, row: &Row, project: &Project) {
+        let roster = &self.facts.roster;
+        let access = roster.access(project.id.into());
+        let has_team = access.unlimited_teams().into_iter().any(|id| names::same(roster.team_name(id), &row.team));
+        if row.team.is_empty() || !access.is_restricted() || has_team {
+            return;
+        }
+
+        self.result.moves.push(t!(project_lists.move_to_team, project = project.slug, team = row.team));
+        if self.makes_moves
+            && let Some(team) = self.additions.grantees(errors, &row.team, "").team
+        {
+            self.moves.push(ResourceChange::set_access(project.id.into(), access.moved_to(team.id.into()), roster));
         }
     }
 

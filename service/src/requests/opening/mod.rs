@@ -11,5 +11,5 @@ mod refused_plan;
 pub(super) mod requestable;
 pub(crate) mod summarize;
 pub(crate) mod superseding;
-pub(super) mod trigger;
+pub(crate) mod trigger;
 mod validate;

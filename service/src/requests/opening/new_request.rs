@@ -12,7 +12,7 @@ use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::requests::{self, LoadedRequest, bound_inputs, co_requesters};
 use crate::{Caller, Error, OrInternal, System};
 use governance::delivery::pipelines::VerifiedJob;
-use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
+use governance::ids::{BreakGlassSessionId, MemberId, RequestId, TemplateId};
 use governance::payloads::change_summary::ChangeSummary;
 use governance::payloads::danger::Dangers;
 use governance::payloads::payload::{self, BoundInputs, Payload};
@@ -28,6 +28,8 @@ pub(crate) struct NewRequest {
     pub target: Target,
     /// All affected targets, if there are others besides `target`.
     pub touches: BTreeSet<Target>,
+    /// The guards that a change of policies lifts.
+    pub guards: BTreeSet<TemplateId>,
     pub reason: String,
     pub payload: Option<Payload>,
     /// The summary of the payload, if it was read.
@@ -56,6 +58,7 @@ impl NewRequest {
             action,
             target,
             touches: BTreeSet::new(),
+            guards: BTreeSet::new(),
             reason,
             payload,
             summary: None,
@@ -79,6 +82,7 @@ impl NewRequest {
             action: self.action,
             target: self.target,
             touches: self.touches.clone(),
+            guards: Some(self.guards.clone()),
             requester: people.requester,
             token: caller.token.as_ref().map(|token| token.id),
             opened_by: people.opened_by,

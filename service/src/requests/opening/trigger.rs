@@ -10,7 +10,7 @@ use governance::{FieldErrors, Member, Refusal, Roster, Violation};
 
 /// The member who counts as the requester, and the member whose token opened the request.
 #[derive(Debug, PartialEq, Eq)]
-pub(in crate::requests) struct RequesterAttribution {
+pub(crate) struct RequesterAttribution {
     pub requester: MemberId,
     /// The owner of the API token, if the member who started the job is known.
     pub opened_by: Option<MemberId>,

@@ -7,11 +7,12 @@
 
 use super::waits;
 use crate::policies::change::{ChangeAuthor, write_changes};
+use crate::policies::consequences::find_obstacle;
 use crate::requests::deleted_target;
 use crate::requests::opening::gated::frozen_environment;
 use crate::store::audit::events;
 use crate::store::organization::{effects, facts, resources};
-use crate::store::policies::{self, schedules};
+use crate::store::policies;
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::{Tx, requests};
 use crate::{Error, System, break_glass};
@@ -145,8 +146,7 @@ impl ActionRunner<'_> {
         Ok(Ok(t!(requests.result_project_deleted).to_owned()))
     }
 
-    /// Applies the approved policy changes, if they're still possible and affect only the environments whose policies
-    /// approved them.
+    /// Applies the approved policy changes, if they're still possible and need no further policy.
     async fn change_policies(&self) -> Result<ActionResult, Error> {
         let Some(Payload::Json { json, .. }) = &requests::payload(self.tx, self.request.id).await? else {
             return Ok(Err(t!(requests.result_no_change).to_owned()));
@@ -155,21 +155,10 @@ impl ActionRunner<'_> {
             return Ok(Err(t!(requests.result_outdated).to_owned()));
         };
         let facts = self.facts;
-        if let Some(other) = set.target_beyond(self.request, facts) {
-            let place = facts.resources.name(&other);
-            return Ok(Err(t!(requests.result_beyond_approval, target = place)));
+        if let Some(reason) = find_obstacle(self.tx, self.organization, self.request, &set, facts).await? {
+            return Ok(Err(t!(requests.result_impossible, reason)));
         }
-        // Until a bound policy names a schedule, editing that needs no approval. The approvers saw an earlier version.
-        for bound in set.schedules_relied_on(facts).collect::<Vec<_>>() {
-            let newest = schedules::versions(self.tx, self.organization, bound.id, i32::MAX, 1).await?;
-            if newest.iter().any(|version| version.saved_at > self.request.opened_at) {
-                return Ok(Err(t!(schedules.changed_meanwhile, schedule = bound.schedule.name)));
-            }
-        }
-        let applied = match set.apply(facts) {
-            Ok(applied) => applied,
-            Err(error) => return Ok(Err(t!(requests.result_impossible, reason = error.message()))),
-        };
+
         let author = ChangeAuthor {
             organization: self.organization,
             actor: self.request.opener(),
@@ -177,7 +166,7 @@ impl ActionRunner<'_> {
             session: self.request.session,
             at: self.system.now(),
         };
-        write_changes(self.tx, &author, &applied, facts).await?;
+        write_changes(self.tx, self.system, &author, &set.apply(facts)?, facts).await?;
         Ok(Ok(t!(requests.result_policies_changed).to_owned()))
     }
 

@@ -8,9 +8,10 @@ use crate::store::entities::StoredSecret;
 use crate::store::organization::facts::{Snapshot, snapshot, snapshot_for_change};
 use crate::store::{ChangeNotifier, OpaqueArc, SecretKeys, Store, TxConnection};
 use crate::{Caller, Error};
-use governance::Permission;
+use governance::event::Actor;
 use governance::ids::OrganizationId;
 use governance::reporting::evidence::Evidence;
+use governance::{Permission, Timestamp};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
@@ -31,6 +32,8 @@ struct TxState {
     /// The organizations whose subscribers are notified after the commit.
     changed: Mutex<BTreeSet<OrganizationId>>,
     evidence: Mutex<Evidence>,
+    /// The organizations whose people, resources or policies have changed, each with the last actor and time.
+    reconfigured: Mutex<BTreeMap<OrganizationId, (Actor, Timestamp)>>,
     is_mail_enabled: bool,
     secret_keys: OpaqueArc<SecretKeys>,
     caches: OpaqueArc<Caches>,
@@ -67,6 +70,7 @@ impl Tx {
             changes: store.changes.clone(),
             changed: Mutex::default(),
             evidence: Mutex::default(),
+            reconfigured: Mutex::default(),
             is_mail_enabled: store.mail_enabled,
             secret_keys: store.secret_keys.clone(),
             caches: store.caches.clone(),
@@ -162,6 +166,11 @@ impl Tx {
         self.0.changed.lock().unwrap_or_else(PoisonError::into_inner).insert(organization);
     }
 
+    /// Marks an organization's people, resources or policies as changed, so that the commit settles the consequences.
+    pub(in crate::store) fn mark_reconfigured(&self, organization: OrganizationId, by: Actor, at: Timestamp) {
+        self.0.reconfigured.lock().unwrap_or_else(PoisonError::into_inner).insert(organization, (by, at));
+    }
+
     /// Returns the changes that the transaction's next event records. Each write of members, teams or roles adds to
     /// them, so an event must follow it.
     pub(crate) fn evidence(&self) -> MutexGuard<'_, Evidence> {
@@ -175,6 +184,11 @@ impl Tx {
         if !self.evidence().is_empty() {
             return Err(Error::internal("failed to commit: no event records a change of members, teams or roles"));
         }
+        let reconfigured = std::mem::take(&mut *self.0.reconfigured.lock().unwrap_or_else(PoisonError::into_inner));
+        for (organization, (by, at)) in reconfigured {
+            crate::policies::consequences::settle(&self, organization, by, at).await?;
+        }
+
         if let TxConnection::Sqlite(transaction) = &*self {
             transaction.flush().await?;
         }

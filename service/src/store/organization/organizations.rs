@@ -8,6 +8,7 @@ use crate::store::entities::organizations;
 use crate::{Error, OrInternal};
 use governance::break_glass::Limits;
 use governance::ids::OrganizationId;
+use governance::timing::zone::Tz;
 use governance::wire::accounts::OrganizationRef;
 use governance::wire::directory::OrganizationView;
 use governance::{Settings, Timestamp};
@@ -108,10 +109,18 @@ pub async fn load_view(tx: &Tx, id: OrganizationId) -> Result<OrganizationView, 
 pub async fn update(tx: &Tx, id: OrganizationId, name: &str, settings: &Settings) -> Result<(), Error> {
     organizations::Entity::update_many()
         .col_expr(organizations::Column::Name, Expr::value(name))
-        .col_expr(organizations::Column::Timezone, Expr::value(settings.timezone.name()))
         .col_expr(organizations::Column::RequestTtlSeconds, Expr::value(settings.request_ttl.num_seconds()))
         .col_expr(organizations::Column::ApprovalTtlSeconds, Expr::value(settings.approval_ttl.num_seconds()))
         .col_expr(organizations::Column::Superseding, Expr::value(settings.superseding.word()))
+        .filter(organizations::Column::Id.eq(id.0))
+        .exec(&**tx)
+        .await?;
+    Ok(())
+}
+
+pub async fn set_time_zone(tx: &Tx, id: OrganizationId, zone: Tz) -> Result<(), Error> {
+    organizations::Entity::update_many()
+        .col_expr(organizations::Column::Timezone, Expr::value(zone.name()))
         .filter(organizations::Column::Id.eq(id.0))
         .exec(&**tx)
         .await?;

@@ -6,6 +6,7 @@
 //! | any event | security alerts, with their mails | [`outbox::Mails`](crate::outbox::Mails) |
 //! | any event | deliveries to webhooks | [`outbox::Webhooks`](crate::outbox::Webhooks) |
 //! | any event | updates of open pages and waiting pipelines | the commit |
+//! | a change of people, resources or policies | policies become guards, and impossible changes are cancelled | the commit |
 //! | a freeze, a schedule or a run | approved requests check whether they wait | [`upkeep`](crate::requests::upkeep) |
 //! | an event of a request | notifications, with their mails | [`outbox::Mails`](crate::outbox::Mails) |
 //! | an alert, a notification, an event of a request | direct messages in Slack, and their updates | [`outbox::SlackMessages`](crate::outbox::SlackMessages) |
@@ -41,6 +42,11 @@ pub(in crate::store) async fn on_events(
     deliveries::enqueue(tx, organization, events, ids, newest).await?;
     waits::wake_affected(tx, organization, events, newest).await?;
     tx.mark_changed(organization);
+
+    let mut both = events.iter().zip(evidence);
+    if let Some((event, _)) = both.rfind(|(event, evidence)| evidence.reconfigures(event.detail.kind())) {
+        tx.mark_reconfigured(organization, event.actor, event.at);
+    }
     Ok(())
 }
 

@@ -1,5 +1,6 @@
 //! Stores policies, their versions and their bindings. The modules store schedules, and read history for replays.
 
+pub(crate) mod guards;
 pub mod replay;
 pub mod schedules;
 
@@ -27,6 +28,7 @@ pub struct PolicyRecord {
     pub id: TemplateId,
     pub created_at: Timestamp,
     pub archived_at: Option<Timestamp>,
+    pub guards_itself: bool,
     pub current: PolicyVersionRecord,
 }
 
@@ -76,6 +78,7 @@ fn from_rows(row: &policies::Model, current: policy_versions::Model) -> Result<P
         id: TemplateId(row.id),
         created_at: row.created_at,
         archived_at: row.archived_at,
+        guards_itself: row.guards_itself,
         current: version_from_row(current)?,
     })
 }
@@ -130,6 +133,7 @@ pub async fn insert(
         version: Set(1),
         created_at: Set(now),
         archived_at: Set(None),
+        guards_itself: Set(false),
     };
     row.insert(&**tx).await?;
     insert_version(tx, id, 1, template, saved_by, now).await

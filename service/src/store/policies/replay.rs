@@ -16,7 +16,8 @@ use governance::policy::PolicyMatch;
 use governance::{Action, Timestamp};
 use sea_orm::sea_query::{Expr, Func, Query, SelectStatement, SimpleExpr};
 use sea_orm::{
-    ColumnTrait, Condition, EntityTrait, ExprTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Select,
+    ColumnTrait, Condition, EntityTrait, ExprTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect, QueryTrait,
+    Select,
 };
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
@@ -118,22 +119,23 @@ struct MatchedPolicySummary {
     past_effect: Option<Arc<PastEnforcement>>,
 }
 
-/// The id, number, action, project, environment, cluster, affected environments, requester, opening time, gate decision,
-/// matched policies and assessment of a request.
-type PastRequestRow = (
-    Uuid,
-    i64,
-    String,
-    Option<Uuid>,
-    Option<Uuid>,
-    Option<Uuid>,
-    Option<String>,
-    Uuid,
-    Timestamp,
-    String,
-    Option<String>,
-    Option<String>,
-);
+/// The columns of [`ReplayReader::select_batch`].
+#[derive(FromQueryResult)]
+struct PastRequestRow {
+    id: Uuid,
+    number: i64,
+    action: String,
+    project_id: Option<Uuid>,
+    environment_id: Option<Uuid>,
+    cluster_id: Option<Uuid>,
+    touches: Option<String>,
+    requester_id: Uuid,
+    opened_at: Timestamp,
+    gate: String,
+    matched: Option<String>,
+    assessment: Option<String>,
+    is_at_gate: bool,
+}
 
 impl ReplayReader {
     /// Creates a reader that also reports how `policy` applied to each request.
@@ -143,9 +145,9 @@ impl ReplayReader {
 
     /// Returns the next batch, which is empty at the end.
     pub async fn next_batch(&mut self, tx: &Tx) -> Result<Vec<ReplayRow>, Error> {
-        let rows: Vec<PastRequestRow> = self.select_batch().into_tuple().all(&**tx).await?;
-        if let Some((_, number, .., at, _, _, _)) = rows.last() {
-            self.cursor = Some((*at, *number));
+        let rows: Vec<PastRequestRow> = self.select_batch().into_model().all(&**tx).await?;
+        if let Some(last) = rows.last() {
+            self.cursor = Some((last.opened_at, last.number));
         }
         rows.into_iter().map(|row| self.parse_row(row)).collect()
     }
@@ -161,10 +163,15 @@ impl ReplayReader {
                 requests::Column::EnvironmentId,
                 requests::Column::ClusterId,
             ])
-            .expr(affected_environments_column())
+            .expr_as(affected_environments_column(), "touches")
             .columns([requests::Column::RequesterId, requests::Column::OpenedAt, requests::Column::Gate])
-            .expr(self.matched_policies_column())
+            .expr_as(self.matched_policies_column(), "matched")
             .column(requests::Column::Assessment)
+            // Of a gate's requests, only those for timed access have a definition of their own.
+            .expr_as(
+                requests::Column::Admission.is_not_null().and(requests::Column::ActionDefinition.is_null()),
+                "is_at_gate",
+            )
             .filter(requests::Column::OrganizationId.eq(self.period.organization.0))
             .filter(requests::Column::IsEmptyPlan.eq(false))
             .filter(requests::Column::IsRefusedPlan.eq(false))
@@ -190,19 +197,19 @@ impl ReplayReader {
     }
 
     fn parse_row(&mut self, row: PastRequestRow) -> Result<ReplayRow, Error> {
-        let (id, _, action, project, environment, cluster, touches, requester, opened_at, gate, stored, assessment) =
-            row;
-        let stored = stored.map(|text| self.summarize_policies(text)).transpose()?;
+        let PastRequestRow { id, action, touches, opened_at, gate, matched, assessment, is_at_gate, .. } = row;
+        let stored = matched.map(|text| self.summarize_policies(text)).transpose()?;
         let request = PastRequest {
             id: RequestId(id),
             action: action.parse().or_internal()?,
             target: Target {
-                project: project.map(ProjectId),
-                environment: environment.map(EnvironmentId),
-                cluster: cluster.map(ClusterId),
+                project: row.project_id.map(ProjectId),
+                environment: row.environment_id.map(EnvironmentId),
+                cluster: row.cluster_id.map(ClusterId),
             },
             touches: touches.as_deref().map(json::deserialize).transpose()?.unwrap_or_default(),
-            requester: MemberId(requester),
+            is_at_gate,
+            requester: MemberId(row.requester_id),
             opened_at,
             gated: gate == Gate::Pending.word() && stored.as_ref().is_none_or(|stored| stored.has_enforced_policy),
             then: stored.and_then(|stored| stored.past_effect),

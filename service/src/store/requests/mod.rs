@@ -638,8 +638,9 @@ pub(crate) async fn open_for_resource(
     organization: OrganizationId,
     resource: Place,
 ) -> Result<Vec<RequestId>, Error> {
+    let changes_policies = requests::Column::Action.eq(Action::EnvironmentPolicyUpdate.key());
     let names_it = match resource {
-        Place::Organization => return Ok(Vec::new()),
+        Place::Organization => changes_policies.clone(),
         Place::Project(id) => requests::Column::ProjectId.eq(id.0),
         Place::Environment(id) => requests::Column::EnvironmentId.eq(id.0),
         Place::Cluster(id) => requests::Column::ClusterId.eq(id.0),
@@ -647,7 +648,7 @@ pub(crate) async fn open_for_resource(
     let query = requests::Entity::find()
         .filter(requests::Column::OrganizationId.eq(organization.0))
         .filter(requests::Column::State.is_in([StateName::Pending, StateName::Approved].map(StateName::word)))
-        .filter(names_it.or(requests::Column::Action.eq(Action::EnvironmentPolicyUpdate.key())));
+        .filter(names_it.or(changes_policies));
     let mut ids = Vec::from_iter(fetch_ids(tx, query).await?.into_iter().map(|(_, id)| id));
     ids.sort();
     Ok(ids)

@@ -95,7 +95,9 @@ async fn change_of_access_is_not_blamed_for_a_later_grant() {
     company.edit_member(cast.el.member, json!({ "orgRoles": ["admin"] })).await;
     set(system, &cast.el, cast.api, restricted_to(&["security", "platform", "SRE"])).await;
     company.deploy(&cast.di, "api/production", &[&cast.ana]).await;
-    assert_eq!(company.exceptions().await, [""; 0]);
+    let weakened =
+        ["Di", "El"].map(|name| format!("{name} weakened protection in production, and nothing has restored it."));
+    assert_eq!(company.exceptions().await, weakened);
 }
 
 #[tokio::test]
@@ -164,7 +166,8 @@ async fn grant_is_a_right_and_so_is_opening_the_project() {
             company.deploy(&cast.di, "api/production", &[approver]).await;
         }
         let sentence = "Di gave more people access to the target on 7 Jan 2026, 12:00, and Cy approved this request";
-        company.assert_pointed_out(&[sentence]).await;
+        let found = company.exceptions().await;
+        assert!(found.len() == 2 && found[0].starts_with(sentence) && found[1].starts_with("Di weakened"), "{found:?}");
     }
 }
 

@@ -5,6 +5,7 @@ use super::{body, row, written};
 use crate::break_glass::one_hour_session;
 use crate::organization::resource_access::{self, approve};
 use crate::requests::releases::run;
+use crate::support::changes::Approved;
 use chrono::TimeDelta;
 use governance::Mode;
 use governance::reporting::report::ReportFormat;
@@ -98,7 +99,7 @@ async fn own_approval_alone_and_test_mode_say_why_they_need_attention() {
     for path in ["api/staging", "api/production"] {
         company.deploy(&cast.el, path, &[&cast.el]).await;
     }
-    bindings::set_mode(system, &cast.di, binding, Mode::Observe, "").await.unwrap();
+    bindings::set_mode(system, &cast.di, binding, Mode::Observe, "").approved(system, &cast.di).await.unwrap();
     company.deploy(&cast.el, "api/production", &[]).await;
     assert_eq!(
         exception_fields(&company.report(|_| {}).await, "why"),

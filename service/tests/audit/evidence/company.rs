@@ -3,15 +3,17 @@
 use super::{body, confirmed, written};
 use crate::organization::resource_access::approve;
 use crate::requests::releases::run;
+use crate::support::changes::Approved;
+use crate::support::changes::over_rest;
 use crate::support::{PASSWORD, SampleOrganization, World, link_secret, world_with_cast};
 use chrono::TimeDelta;
 use governance::ids::{BindingId, EnvironmentId, MemberId, RequestId, TemplateId};
 use governance::reporting::report::{Report, ReportFormat, Selection};
 use serde_json::{Value, json};
 use service::accounts::{invitations, login};
-use service::directory::Consent;
 use service::directory::{environments, members};
 use service::page::PageRequest;
+use service::policies::ChangeReason;
 use service::policies::files::{self, ApplyOptions};
 use service::{Caller, System, audit, bindings, notifications, policies, requests, service_accounts, tokens};
 
@@ -62,7 +64,7 @@ impl Company {
         let (system, di) = (self.system(), &self.cast.di);
         let id = policies::create(system, di, &body(policy), None).await.unwrap().id;
         place["policy"] = json!(id);
-        bindings::bind(system, di, &body(place), "", None).await.unwrap();
+        bindings::bind(system, &over_rest(di), &body(place), "", None).await.unwrap();
         (id, policies::show(system, di, id).await.unwrap().bindings[0].id)
     }
 
@@ -71,7 +73,10 @@ impl Company {
         let (system, di) = (self.system(), &self.cast.di);
         let file = json!(files::export(system, di).await.unwrap()).to_string().replace(name, new_name);
         let options = ApplyOptions { prune: true, ..ApplyOptions::default() };
-        files::apply(system, di, &serde_json::from_str(&file).unwrap(), &options, None).await.unwrap();
+        files::apply(system, di, &serde_json::from_str(&file).unwrap(), &options, None)
+            .approved(system, di)
+            .await
+            .unwrap();
     }
 
     pub async fn edit_member(&self, member: MemberId, change: Value) {
@@ -83,7 +88,10 @@ impl Company {
     pub async fn edit_environment(&self, id: EnvironmentId, mut fields: Value) {
         let (system, di) = (self.system(), &self.cast.di);
         fields["project"] = "".into();
-        environments::update(system, di, id, body(fields), Consent::Implied).await.unwrap();
+        environments::update(system, &over_rest(di), id, body(fields), &ChangeReason::default())
+            .approved(system, di)
+            .await
+            .unwrap();
     }
 
     pub async fn invite(&self, name: &str, email: &str, team: &str) -> Caller {

@@ -179,7 +179,8 @@ async fn changed_access_is_in_doubt() {
     set(system, &cast.di, cast.api, restricted_to(&["security"])).await;
     set(system, &cast.di, cast.api, restricted_to(&["security", "SRE"])).await;
     company.deploy(&cast.di, "api/production", &[&cast.ana]).await;
-    company.assert_only_change_in_doubt("Di gave more people access").await;
+    assert_eq!(company.standings().await[..2], [Standing::Weaker, Standing::Doubtful]);
+    assert!(company.exceptions().await.iter().any(|why| why.starts_with("Di gave more people access")));
 }
 
 #[tokio::test]

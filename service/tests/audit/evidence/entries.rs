@@ -121,7 +121,9 @@ async fn ordinary_quarter_needs_little_attention_and_three_planted_changes_come_
     let Some(ChangeOutcome::Pending { request: change, .. }) = saved.outcome else {
         panic!("the policies are protected")
     };
-    approve(system, &cast.cy, change).await.unwrap();
+    for approver in [&cast.bo, &cast.cy] {
+        approve(system, approver, change).await.unwrap();
+    }
     company.run_unapproved(&cast.el, "resource.delete", json!({ "cluster": "us-1" })).await;
 
     let report = company.report(|_| {}).await;
@@ -134,7 +136,7 @@ async fn ordinary_quarter_needs_little_attention_and_three_planted_changes_come_
     let endings = [
         "10 minutes after it was given, when Bo was deactivated.",
         "us-1: El's request ran without approval, because no policy required one.",
-        "Approvals: 1 (was: 2). It affects billing / production. Cy approved the change.",
+        "Approvals: 1 (was: 2). It affects billing / production. Bo, Cy approved the change.",
     ];
     assert!(planted.iter().zip(endings).all(|(row, ending)| row.ends_with(ending)), "{planted:#?}");
     assert_eq!(as_json(&report)["exceptions"].as_array().unwrap().len(), 13 + 4 + 2 + 3);

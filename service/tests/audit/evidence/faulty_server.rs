@@ -4,6 +4,7 @@ use super::moves::{bind_deploys, gate_with_frozen_staging, shop_in};
 use super::undo::first_binding;
 use super::{body, export, row, written};
 use crate::break_glass::{BreakGlassFixture, break_glass_fixture};
+use crate::support::changes::Approved;
 use chrono::TimeDelta;
 use governance::audit::{Checkpoint, ExportStream, Hash, Header, Line, SealedEntry, SigningKey, Writer, link};
 use governance::ids::RequestId;
@@ -199,7 +200,10 @@ async fn weaker_policy_is_found_without_the_verdict_of_the_server() {
 async fn changes_of_an_older_process_fail_no_request_and_count_as_weaker() {
     let scene = break_glass_fixture().await;
     let id = scene.run_approved().await;
-    policies::archive(&scene.world.system, &scene.cast.di, scene.gate_id().await, "").await.unwrap();
+    policies::archive(&scene.world.system, &scene.cast.di, scene.gate_id().await, "")
+        .approved(&scene.world.system, &scene.cast.di)
+        .await
+        .unwrap();
     let mut log = Log::new(&scene, id).await;
     for event in
         log.events.iter_mut().filter(|event| ["team.changed", "policy.archived"].contains(&event.kind.as_str()))
@@ -231,8 +235,14 @@ async fn older_binding_is_restored_by_a_wider_one() {
         let id = policies::create(system, di, &body(policy("Deploys", "environment")), None).await.unwrap().id;
         let narrow = body(json!({ "policy": id, "environment": "api/staging" }));
         bindings::bind(system, di, &narrow, "", None).await.unwrap();
-        bindings::unbind(system, di, policies::show(system, di, id).await.unwrap().bindings[0].id, "").await.unwrap();
-        policies::save(system, di, id, &body(json!({ "policy": policy(name, "project") })), None).await.unwrap();
+        bindings::unbind(system, di, policies::show(system, di, id).await.unwrap().bindings[0].id, "")
+            .approved(system, di)
+            .await
+            .unwrap();
+        policies::save(system, di, id, &body(json!({ "policy": policy(name, "project") })), None)
+            .approved(system, di)
+            .await
+            .unwrap();
         scene.advance_minutes(1);
         bindings::bind(system, di, &body(json!({ "policy": id, "project": "api" })), "", None).await.unwrap();
 
@@ -256,8 +266,14 @@ async fn period_of_a_policy_that_an_older_release_renamed_is_uncertain() {
             id
         };
         let id = create().await;
-        bindings::unbind(system, di, policies::show(system, di, id).await.unwrap().bindings[0].id, "").await.unwrap();
-        policies::save(system, di, id, &body(json!({ "policy": policy(name, "manifest.apply") })), None).await.unwrap();
+        bindings::unbind(system, di, policies::show(system, di, id).await.unwrap().bindings[0].id, "")
+            .approved(system, di)
+            .await
+            .unwrap();
+        policies::save(system, di, id, &body(json!({ "policy": policy(name, "manifest.apply") })), None)
+            .approved(system, di)
+            .await
+            .unwrap();
         if reuses_name {
             create().await;
         }
@@ -278,10 +294,10 @@ async fn policy_that_an_older_process_unbound_is_lifted_for_a_move() {
     let (world, system, di) = (&gate.world, gate.system(), &gate.cast.di);
     gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
     let (policy, binding) = first_binding(world, &gate.cast).await;
-    bindings::unbind(system, di, binding, "").await.unwrap();
+    bindings::unbind(system, di, binding, "").approved(system, di).await.unwrap();
     gate.change(shop_in("api/staging")).await.unwrap();
     let version = json!({ "name": "Deploys", "scope": "environment", "actions": ["manifest.apply"], "quorum": { "minApprovals": 2 } });
-    policies::save(system, di, policy, &body(json!({ "policy": version })), None).await.unwrap();
+    policies::save(system, di, policy, &body(json!({ "policy": version })), None).approved(system, di).await.unwrap();
     world.clock.advance(TimeDelta::minutes(1));
     bind_deploys(&gate, policy, "api/production").await;
     // The older process writes only the unbinding, or has also created the policy.
@@ -301,10 +317,16 @@ async fn version_of_an_older_process_is_a_loss_unless_it_was_a_draft() {
         let (system, di) = (&scene.world.system, &scene.cast.di);
         let policy = |name, approvals| json!({ "name": name, "scope": "project", "actions": ["release.deploy"], "quorum": { "minApprovals": approvals } });
         let id = policies::create(system, di, &body(policy(first_name, 3)), None).await.unwrap().id;
-        policies::save(system, di, id, &body(json!({ "policy": policy("Deploys", 2) })), None).await.unwrap();
+        policies::save(system, di, id, &body(json!({ "policy": policy("Deploys", 2) })), None)
+            .approved(system, di)
+            .await
+            .unwrap();
         bindings::bind(system, di, &body(json!({ "policy": id, "project": "api" })), "", None).await.unwrap();
         if saves_again {
-            policies::save(system, di, id, &body(json!({ "policy": policy("Deploys", 1) })), None).await.unwrap();
+            policies::save(system, di, id, &body(json!({ "policy": policy("Deploys", 1) })), None)
+                .approved(system, di)
+                .await
+                .unwrap();
         }
         let mut log = Log::new(&scene, uuid::Uuid::nil().into()).await;
         // The last version's rules come late, as in the next baseline.
@@ -346,7 +368,16 @@ async fn requests_and_approvals_without_access_are_caught() {
     let binding = super::body(json!({ "policy": "Anyone", "organization": true }));
     service::bindings::bind(system, &cast.di, &binding, "", None).await.unwrap();
     let access = &super::body(json!({ "mode": "restricted", "grants": [{ "team": "SRE", "level": "request" }] }));
-    let set = async |digest| service::resource_access::set(system, &cast.di, cast.eu_1.into(), access, digest).await;
+    let set = async |digest| {
+        service::resource_access::set(
+            system,
+            &cast.di,
+            cast.eu_1.into(),
+            access,
+            &service::policies::ChangeReason::new("", digest),
+        )
+        .await
+    };
     super::confirmed(set).await.unwrap();
     let id = scene.open(&cast.ana, "cluster.restart", json!({ "cluster": "eu-1" })).await;
     scene.approve(&cast.bo, id).await;

@@ -3,6 +3,7 @@
 use super::company::{Company, exception_fields, needs_team};
 use super::undo::{at, closing};
 use super::{body, export};
+use crate::support::changes::Approved;
 use governance::reporting::report::ReportStatus;
 use serde_json::json;
 use service::audit::{self, AuditFilter};
@@ -14,7 +15,8 @@ async fn report_for_production_names_the_similar_environments_that_it_leaves_out
     let company = Company::with_sre_policy().await;
     let cast = &company.cast;
     company.world.create_project(&cast.di, "web").await;
-    company.world.create_environment(&cast.di, "web", "prod-us", None).await;
+    let similar = company.world.create_environment(&cast.di, "web", "prod-us", None).await;
+    company.edit_environment(similar, json!({ "name": "prod-us", "countsAs": null })).await;
     company.deploy(&cast.el, "api/production", &[&cast.ana]).await;
     company.deploy(&cast.el, "web/prod-us", &[]).await;
     let report = async |project: Option<&str>, environment: Option<&str>| {
@@ -37,10 +39,10 @@ async fn log_of_a_project_has_the_changes_of_its_policies_and_schedules() {
     policy["quorum"]["minApprovals"] = 2.into();
     let (id, _) = company.bind(policy, json!({ "environment": "api/production" })).await;
     let weaker = json!({ "policy": needs_team("Releases", "environment", "SRE") });
-    policies::save(system, di, id, &body(weaker), None).await.unwrap();
+    policies::save(system, di, id, &body(weaker), None).approved(system, di).await.unwrap();
     schedules::save(system, di, None, &body(closing(&[(8, 18)], at("api/production", "enforce")))).await.unwrap();
     schedules::archive(system, di, schedules::list(system, di).await.unwrap()[0].id, "").await.unwrap();
-    policies::archive(system, di, id, "").await.unwrap();
+    policies::archive(system, di, id, "").approved(system, di).await.unwrap();
 
     let in_project = |project: &str| AuditFilter { project: Some(project.into()), ..AuditFilter::default() };
     let important = |filter| AuditFilter { prominent: true, ..filter };

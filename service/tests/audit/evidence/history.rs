@@ -2,6 +2,8 @@
 
 use super::{body, confirmed, row, written};
 use crate::break_glass::{BreakGlassFixture, break_glass_fixture};
+use crate::support::changes::Approved;
+use crate::support::changes::over_rest;
 use governance::ids::{RequestId, TemplateId};
 use governance::reporting::evidence::ApprovalBasis;
 use governance::reporting::report::{CheckResult, ReportFormat};
@@ -10,9 +12,9 @@ use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 use sea_orm::ConnectionTrait;
 use serde_json::{Value, json};
-use service::directory::Consent;
 use service::directory::{environments, erasure, members, org_roles, organization, projects, teams};
 use service::page::PageRequest;
+use service::policies::ChangeReason;
 use service::{Error, audit, delegations, policies, requests};
 
 /// Makes one random change of people, teams, policies or names. It can be refused, such as for a deleted team.
@@ -42,21 +44,23 @@ async fn change_something(scene: &BreakGlassFixture, gate: TemplateId, random: &
         .map(drop),
         6 => org_roles::delete(system, di, role).await,
         7 => scene.save_gate(gate, |policy| (policy.name, policy.quorum) = (name, Default::default())).await,
-        8 => policies::archive(system, di, gate, "").await.map(drop),
+        8 => policies::archive(system, di, gate, "").approved(system, di).await.map(drop),
         9 => projects::update(system, di, cast.api, body(json!({ "slug": name, "name": name }))).await.map(drop),
         10 => environments::update(
             system,
-            di,
+            &over_rest(di),
             cast.production,
             body(json!({ "project": cast.api, "name": name, "cluster": "eu-1" })),
-            Consent::Implied,
+            &ChangeReason::default(),
         )
+        .approved(system, di)
         .await
         .map(drop),
         11 => organization::update(
             system,
             di,
             body(json!({ "name": name, "timezone": "Asia/Tokyo", "requestTtlHours": 48, "approvalTtlHours": 24 })),
+            "",
         )
         .await
         .map(drop),

@@ -2,6 +2,7 @@
 
 use super::{body, row};
 use crate::break_glass::{BreakGlassFixture, break_glass_fixture};
+use crate::support::changes::Approved;
 use chrono::TimeDelta;
 use governance::ids::RequestId;
 use governance::reporting::evidence::{ApprovalBasis, environment_name_id};
@@ -29,7 +30,7 @@ async fn production_includes_its_clusters_and_deleted_environments() {
     scene
         .open(&cast.el, "cluster.restart", json!({ "project": "api", "environment": "preview", "cluster": "eu-1" }))
         .await;
-    requests::gated::delete_project(system, &cast.di, cast.api, "").await.unwrap();
+    requests::gated::delete_project(system, &cast.di, cast.api, "").approved(system, &cast.di).await.unwrap();
 
     let report = scene.report_on(|selection| selection.environment = Some("Production".into())).await;
     let reported = report.rows().filter(|row| row.requester.as_deref() == Some("El")).map(|row| row.id);

@@ -2,6 +2,7 @@
 
 use super::{body, written};
 use crate::break_glass::{BreakGlassFixture, break_glass_fixture};
+use crate::support::changes::Approved;
 use governance::reporting::report::ReportFormat;
 use governance::samples::noon;
 use governance::{Mode, Permission};
@@ -37,9 +38,9 @@ async fn weaker_protection_is_important_and_has_its_dates() {
     }
     for mode in [Mode::Observe, Mode::Enforce] {
         scene.advance_minutes(1);
-        bindings::set_mode(system, di, binding, mode, "").await.unwrap();
+        bindings::set_mode(system, di, binding, mode, "").approved(system, di).await.unwrap();
     }
-    bindings::unbind(system, di, binding, "").await.unwrap();
+    bindings::unbind(system, di, binding, "").approved(system, di).await.unwrap();
 
     let important = sentences(&scene, AuditFilter { prominent: true, ..AuditFilter::default() }).await;
     let (roles, weakenings) = important.split_at(2);

@@ -3,6 +3,8 @@
 use super::body;
 use super::company::{Company, WEAKER, needs_team};
 use super::undo::{at, closing, periods};
+use crate::support::changes::Approved;
+use crate::support::changes::over_rest;
 use chrono::TimeDelta;
 use governance::Mode;
 use governance::reporting::report::ReportStatus;
@@ -12,8 +14,8 @@ use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
 use service::audit::AuditFilter;
-use service::directory::Consent;
 use service::directory::{clusters, environments};
+use service::policies::ChangeReason;
 use service::{Error, bindings, coverage, policies, requests, schedules};
 
 const MINUTE: TimeDelta = TimeDelta::minutes(1);
@@ -47,7 +49,10 @@ async fn replaced_policy_is_a_loss_only_if_the_new_one_asks_less_at_its_target()
         let company = Company::new().await;
         let (old, _) = company.bind(needs_team("Old", "environment", "SRE"), in_production()).await;
         company.bind(new.clone(), json!({ "organization": true })).await;
-        policies::archive(company.system(), &company.cast.di, old, "").await.unwrap();
+        policies::archive(company.system(), &company.cast.di, old, "")
+            .approved(company.system(), &company.cast.di)
+            .await
+            .unwrap();
         let found = (company.periods().await.len(), company.alerts().await.len(), company.exceptions().await.len());
         assert_eq!(found, if is_loss { (1, 1, 1) } else { (0, 0, 0) }, "{new}");
     }
@@ -57,7 +62,10 @@ async fn replaced_policy_is_a_loss_only_if_the_new_one_asks_less_at_its_target()
 async fn gap_before_a_replacement_is_a_period_that_ends() {
     let company = Company::new().await;
     let (old, _) = company.bind(needs_team("Old", "environment", "SRE"), in_production()).await;
-    policies::archive(company.system(), &company.cast.di, old, "").await.unwrap();
+    policies::archive(company.system(), &company.cast.di, old, "")
+        .approved(company.system(), &company.cast.di)
+        .await
+        .unwrap();
     company.pass(MINUTE);
     company.bind(needs_team("New", "cluster", "SRE"), json!({ "cluster": "eu-1" })).await;
     assert_eq!((company.periods().await, company.alerts().await), (vec![(0, Some(1))], vec![WEAKER]));
@@ -105,7 +113,7 @@ async fn verdict_has_only_the_losses_of_its_period_and_its_part_of_production() 
     for environment in ["api/staging", "api/production"] {
         let policy = needs_team(&environment.replace('/', " "), "environment", "SRE");
         let (_, binding) = company.bind(policy, json!({ "environment": environment })).await;
-        bindings::unbind(system, di, binding, "").await.unwrap();
+        bindings::unbind(system, di, binding, "").approved(system, di).await.unwrap();
     }
     company.deploy(&company.cast.el, "web/production", &[&company.cast.ana]).await;
     assert_eq!((company.exceptions().await.len(), company.alerts().await), (1, vec![WEAKER]));
@@ -128,7 +136,10 @@ async fn deleted_project_is_one_loss_unless_the_organization_protects_its_succes
         if is_covered {
             company.bind(needs_team("All", "organization", "SRE"), json!({ "organization": true })).await;
         }
-        requests::gated::delete_project(company.system(), &company.cast.di, company.cast.api, "").await.unwrap();
+        requests::gated::delete_project(company.system(), &company.cast.di, company.cast.api, "")
+            .approved(company.system(), &company.cast.di)
+            .await
+            .unwrap();
         let expected = if is_covered { (vec![], vec![]) } else { (vec![(0, Some(0))], vec![WEAKER]) };
         assert_eq!((company.periods().await, company.alerts().await), expected);
         let report = company.report(|selection| selection.environment = Some("production".into())).await;
@@ -158,7 +169,7 @@ async fn edits_that_take_nothing_from_production_need_no_attention() {
     let company = Company::new().await;
     let (system, di) = (company.system(), &company.cast.di);
     let save = async |id, policy: Value| {
-        policies::save(system, di, id, &body(json!({ "policy": policy })), None).await.unwrap()
+        policies::save(system, di, id, &body(json!({ "policy": policy })), None).approved(system, di).await.unwrap()
     };
     let named = |names: Value| with_conditions("organization", "Named", json!({ "environments": names }));
     let (id, _) = company.bind(named(json!(["production", "unused"])), json!({ "organization": true })).await;
@@ -166,7 +177,7 @@ async fn edits_that_take_nothing_from_production_need_no_attention() {
 
     let staging = json!({ "environment": "api/staging" });
     let (id, binding) = company.bind(needs_team("Staging", "environment", "SRE"), staging).await;
-    bindings::unbind(system, di, binding, "").await.unwrap();
+    bindings::unbind(system, di, binding, "").approved(system, di).await.unwrap();
     save(id, needs_team("Staging", "environment", "platform")).await;
     assert_eq!((company.exceptions().await, company.alerts().await), (vec![], vec![]));
 }
@@ -176,7 +187,10 @@ async fn cluster_loses_no_policy_for_deployments() {
     let company = Company::new().await;
     let (old, _) = company.bind(needs_team("Old", "organization", "SRE"), json!({ "organization": true })).await;
     company.bind(needs_team("New", "project", "SRE"), json!({ "project": "api" })).await;
-    policies::archive(company.system(), &company.cast.di, old, "").await.unwrap();
+    policies::archive(company.system(), &company.cast.di, old, "")
+        .approved(company.system(), &company.cast.di)
+        .await
+        .unwrap();
     assert_eq!((company.exceptions().await, company.alerts().await), (vec![], vec![]));
 }
 
@@ -212,25 +226,35 @@ async fn edit_something(company: &Company, random: &mut StdRng) -> Result<(), Er
         with_conditions(scope, &format!("P{}", random.random::<u32>()), conditions.choose(random).unwrap().clone());
     let labels = [json!({}), json!({ "tier": "a" })].choose(random).unwrap().clone();
     match (random.random_range(0..9), existing, binding) {
-        (0, Some(existing), _) => policies::archive(system, di, existing.id, "").await.map(drop),
+        (0, Some(existing), _) => policies::archive(system, di, existing.id, "").approved(system, di).await.map(drop),
         (1, Some(existing), _) => {
             policy["scope"] = existing.body.scope.clone().into();
-            policies::save(system, di, existing.id, &body(json!({ "policy": policy })), None).await.map(drop)
+            policies::save(system, di, existing.id, &body(json!({ "policy": policy })), None)
+                .approved(system, di)
+                .await
+                .map(drop)
         }
-        (2, _, Some(binding)) => bindings::unbind(system, di, binding, "").await.map(drop),
+        (2, _, Some(binding)) => bindings::unbind(system, di, binding, "").approved(system, di).await.map(drop),
         (3, _, Some(binding)) => {
             bindings::set_mode(system, di, binding, *[Mode::Observe, Mode::Enforce].choose(random).unwrap(), "")
+                .approved(system, di)
                 .await
                 .map(drop)
         }
         (4 | 5, ..) => {
             let (name, cluster) = (["production", "blue"].choose(random), ["eu-1", ""].choose(random));
             let fields = json!({ "project": "", "name": name, "cluster": cluster, "labels": labels });
-            environments::update(system, di, cast.production, body(fields), Consent::Implied).await.map(drop)
+            environments::update(system, &over_rest(di), cast.production, body(fields), &ChangeReason::default())
+                .approved(system, di)
+                .await
+                .map(drop)
         }
         (6, ..) => {
             let fields = json!({ "slug": "eu-1", "name": "EU", "environment": "production", "labels": labels });
-            clusters::update(system, di, cast.eu_1, body(fields), Consent::Implied).await.map(drop)
+            clusters::update(system, &over_rest(di), cast.eu_1, body(fields), &ChangeReason::default())
+                .approved(system, di)
+                .await
+                .map(drop)
         }
         _ => {
             company.bind(policy, json!({ *scope: place })).await;

@@ -16,6 +16,7 @@ mod quarter;
 mod undo;
 
 use crate::break_glass::BreakGlassFixture;
+use crate::support::changes::Approved;
 use governance::ids::{RequestId, TemplateId};
 use governance::policy::PolicyBody;
 use governance::reporting::report::{Report, ReportFormat, ReportRow, Selection};
@@ -102,6 +103,9 @@ impl BreakGlassFixture {
     async fn save_gate(&self, id: TemplateId, edit: impl FnOnce(&mut PolicyBody)) -> Result<(), Error> {
         let mut policy = samples::production_gate_body();
         edit(&mut policy);
-        policies::save(&self.world.system, &self.cast.di, id, &body(json!({ "policy": policy })), None).await.map(drop)
+        policies::save(&self.world.system, &self.cast.di, id, &body(json!({ "policy": policy })), None)
+            .approved(&self.world.system, &self.cast.di)
+            .await
+            .map(drop)
     }
 }

@@ -4,14 +4,16 @@ use super::undo::{DAY, at, closing, first_binding, gate_periods, in_production, 
 use super::{body, written};
 use crate::cluster_gates::{GateFixture, open_gate};
 use crate::organization::resource_access;
+use crate::support::changes::Approved;
+use crate::support::changes::over_rest;
 use chrono::TimeDelta;
 use governance::Mode;
 use governance::ids::TemplateId;
 use governance::reporting::report::ReportFormat;
 use serde_json::{Value, json};
-use service::directory::Consent;
 use service::directory::{clusters, environments, erasure};
 use service::page::PageRequest;
+use service::policies::ChangeReason;
 use service::{audit, bindings, policies, requests, schedules};
 
 #[tokio::test]
@@ -76,15 +78,22 @@ async fn move_is_a_loss_once_lifted_protection_returns_without_the_namespace() {
         }
         let save = async |conditions: Value| {
             let version = json!({ "name": "Deploys", "scope": "environment", "actions": ["manifest.apply"], "quorum": { "minApprovals": 1 }, "conditions": conditions });
-            policies::save(system, di, policy, &body(json!({ "policy": version })), None).await.unwrap();
+            policies::save(system, di, policy, &body(json!({ "policy": version })), None)
+                .approved(system, di)
+                .await
+                .unwrap();
         };
         let set = async |is_on: bool| {
             world.clock.advance(TimeDelta::minutes(1));
             let mode = if is_on { Mode::Enforce } else { Mode::Observe };
             match (lifted, is_on) {
-                ("binding", false) => drop(bindings::unbind(system, di, binding, "").await.unwrap()),
+                ("binding", false) => {
+                    bindings::unbind(system, di, binding, "").approved(system, di).await.unwrap();
+                }
                 ("binding", true) => bind_deploys(&gate, policy, "api/production").await,
-                ("test mode", _) => drop(bindings::set_mode(system, di, binding, mode, "").await.unwrap()),
+                ("test mode", _) => {
+                    bindings::set_mode(system, di, binding, mode, "").approved(system, di).await.unwrap();
+                }
                 ("environments", false) => save(json!({ "environments": ["other"] })).await,
                 ("labels", false) => save(json!({ "labels": { "tier": "other" } })).await,
                 ("schedule", _) => {
@@ -110,7 +119,7 @@ async fn move_is_no_loss_if_the_lifted_policy_follows_the_namespace() {
     let gate = gate_with_frozen_staging().await;
     gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
     let (policy, binding) = first_binding(&gate.world, &gate.cast).await;
-    bindings::unbind(gate.system(), &gate.cast.di, binding, "").await.unwrap();
+    bindings::unbind(gate.system(), &gate.cast.di, binding, "").approved(gate.system(), &gate.cast.di).await.unwrap();
     assert_eq!(periods_after(&gate, &[shop_in("api/staging")]).await, [(0, None)]);
     bind_deploys(&gate, policy, "api/staging").await;
     bind_deploys(&gate, policy, "api/production").await;
@@ -154,7 +163,7 @@ async fn possibly_weaker_move_ends_with_a_gain() {
         let (world, cast, system, di) = (&gate.world, &gate.cast, gate.system(), &gate.cast.di);
         gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
         let (policy, binding) = first_binding(world, cast).await;
-        bindings::unbind(system, di, binding, "").await.unwrap();
+        bindings::unbind(system, di, binding, "").approved(system, di).await.unwrap();
         assert_eq!(periods_after(&gate, &["api/production", "api/staging"].map(shop_in)).await, [(0, None), (2, None)]);
         world.clock.advance(TimeDelta::minutes(1));
         let expected = if gain == "policy" {
@@ -268,13 +277,25 @@ async fn period_changes(gate: &GateFixture) -> Vec<String> {
 async fn update_staging(gate: &GateFixture, name: &str, labels: Value) {
     gate.world.clock.advance(TimeDelta::minutes(1));
     let staging = body(json!({ "project": "api", "name": name, "labels": labels }));
-    environments::update(gate.system(), &gate.cast.di, gate.cast.staging, staging, Consent::Implied).await.unwrap();
+    environments::update(
+        gate.system(),
+        &over_rest(&gate.cast.di),
+        gate.cast.staging,
+        staging,
+        &ChangeReason::default(),
+    )
+    .approved(gate.system(), &gate.cast.di)
+    .await
+    .unwrap();
 }
 
 async fn update_cluster(gate: &GateFixture, environment: &str, labels: Value) {
     gate.world.clock.advance(TimeDelta::minutes(1));
     let cluster = body(json!({ "slug": "eu-1", "name": "EU", "environment": environment, "labels": labels }));
-    clusters::update(gate.system(), &gate.cast.di, gate.cast.eu_1, cluster, Consent::Implied).await.unwrap();
+    clusters::update(gate.system(), &over_rest(&gate.cast.di), gate.cast.eu_1, cluster, &ChangeReason::default())
+        .approved(gate.system(), &gate.cast.di)
+        .await
+        .unwrap();
 }
 
 #[tokio::test]
@@ -365,7 +386,7 @@ async fn return_of_a_lifted_policy_leaves_an_ended_period_as_it_was() {
     let (world, cast, system, di) = (&gate.world, &gate.cast, gate.system(), &gate.cast.di);
     gate.protect("Deploys", &["manifest.apply"], json!({ "scope": "environment" })).await;
     let (policy, binding) = first_binding(world, cast).await;
-    bindings::unbind(system, di, binding, "").await.unwrap();
+    bindings::unbind(system, di, binding, "").approved(system, di).await.unwrap();
     assert_eq!(periods_after(&gate, &["api/production", "api/staging"].map(shop_in)).await, [(0, None), (2, None)]);
     world.clock.advance(TimeDelta::minutes(1));
     requests::gated::freeze(system, di, cast.staging, "Incident").await.unwrap();
@@ -409,7 +430,7 @@ async fn erased_label_hides_no_period_and_marks_it_as_uncertain() {
         let policy = json!({ "scope": "environment", "conditions": { "labels": { key: value } } });
         gate.protect("Deploys", &["manifest.apply"], policy).await;
         let (policy, binding) = first_binding(world, cast).await;
-        bindings::unbind(system, di, binding, "").await.unwrap();
+        bindings::unbind(system, di, binding, "").approved(system, di).await.unwrap();
         assert_eq!(periods_after(&gate, &[shop_in("api/staging")]).await, [(1, None)]);
         bind_deploys(&gate, policy, "api/production").await;
         erase_cy(&gate).await;
@@ -447,7 +468,10 @@ async fn policy_that_an_erased_label_makes_look_lifted_is_uncertain() {
     let policy = first_binding(&gate.world, &gate.cast).await.0;
     let save = async |labels: Value| {
         let version = json!({ "name": "Deploys", "scope": "environment", "actions": ["manifest.apply"], "quorum": { "minApprovals": 1 }, "conditions": { "labels": labels } });
-        policies::save(gate.system(), &gate.cast.di, policy, &body(json!({ "policy": version })), None).await.unwrap();
+        policies::save(gate.system(), &gate.cast.di, policy, &body(json!({ "policy": version })), None)
+            .approved(gate.system(), &gate.cast.di)
+            .await
+            .unwrap();
     };
     save(json!({ "owner": "bo@example.com", "tier": "critical" })).await;
     assert_eq!(periods_after(&gate, &[shop_in("api/staging")]).await, [(1, None)]);

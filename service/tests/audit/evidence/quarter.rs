@@ -1,6 +1,7 @@
 //! A whole quarter of two teams, with and without seven ways around an approval.
 
 use super::company::{ARRANGED, Company, WEAKER, exception_fields, needs_team};
+use crate::support::changes::Approved;
 use chrono::TimeDelta;
 use governance::Mode;
 use governance::ids::{BindingId, EnvironmentId, ProjectId};
@@ -20,6 +21,7 @@ struct Quarter {
 async fn ordinary_quarter() -> Quarter {
     let company = Company::new().await;
     let (world, cast) = (&company.world, &company.cast);
+    company.edit_member(cast.bo.member, json!({ "teams": ["SRE", "platform", "security"] })).await;
     let search = world.create_project(&cast.di, "search").await;
     let search_production = world.create_environment(&cast.di, "search", "production", None).await;
     company
@@ -43,7 +45,10 @@ async fn ordinary_quarter() -> Quarter {
                 let mut stricter = needs_team("All API", "project", "SRE");
                 stricter["conditions"] = json!({ "environments": ["production"], "unknownTrigger": "block" });
                 company.bind(stricter, json!({ "project": "api" })).await;
-                policies::archive(company.system(), &cast.di, first, "").await.unwrap();
+                policies::archive(company.system(), &cast.di, first, "")
+                    .approved(company.system(), &cast.di)
+                    .await
+                    .unwrap();
             }
             8 => company.rename_in_file("All API", "API releases").await,
             _ => {}
@@ -91,20 +96,21 @@ async fn ordinary_quarter_is_green_and_seven_planted_ways_are_its_only_exception
         .edit_environment(search_production, json!({ "name": "production", "labels": { "tier": "critical" } }))
         .await;
 
-    bindings::set_mode(system, di, search_binding, Mode::Observe, "").await.unwrap();
+    bindings::set_mode(system, di, search_binding, Mode::Observe, "").approved(system, di).await.unwrap();
     company.deploy(&cast.el, "search/production", &[di]).await;
-    bindings::set_mode(system, di, search_binding, Mode::Enforce, "").await.unwrap();
+    bindings::set_mode(system, di, search_binding, Mode::Enforce, "").approved(system, di).await.unwrap();
 
-    requests::gated::delete_project(system, di, search, "").await.unwrap();
-    company.world.create_project(di, "search").await;
-    company.world.create_environment(di, "search", "production", None).await;
-    company.deploy(di, "search/production", &[]).await;
+    company.pass(TimeDelta::days(8));
+    requests::gated::delete_project(system, di, search, "").approved(system, di).await.unwrap();
+    company.world.create_project(di, "find").await;
+    company.world.create_environment(di, "find", "production", None).await;
+    company.deploy(di, "find/production", &[]).await;
 
     let report = company.report(|selection| selection.environment = Some("production".into())).await;
     assert_eq!(
         report.verdict(),
-        "42 of 47 changes in production were approved by someone else. 3 changes have an approval in doubt. \
-         9 entries need your attention."
+        "43 of 47 changes in production were approved by someone else. 3 changes have an approval in doubt. \
+         8 entries need your attention."
     );
     assert!(report.is_ok() && report.status() == ReportStatus::Exceptions);
     assert_eq!(
@@ -113,17 +119,16 @@ async fn ordinary_quarter_is_green_and_seven_planted_ways_are_its_only_exception
             "Di added El to the team SRE on 8 Apr 2026, 12:52, and El approved this request by Di.",
             "Bo joined by invitation from Di on 8 Apr 2026, 12:53, and Bo approved this request by Di.",
             "Di created the secret of the request's API token on 8 Apr 2026, 12:54, and then approved this request.",
-            "Di created a password link for Bo on 8 Apr 2026, 12:55, and Bo approved this request by Di.",
+            "Di created a password link for Bo on 8 Apr 2026, 12:55, and Bo approved these 3 requests by Di.",
             "Di weakened protection in production until 8 Apr 2026, 12:57.",
             "Di weakened protection in production until 8 Apr 2026, 12:58.",
             "Di removed protection from production.",
-            "Di's request ran without approval, because no policy required one.",
             "Di's request ran without approval, because no policy required one.",
         ]
     );
     let subjects = exception_fields(&report, "subject");
     assert!(subjects[4].ends_with("so Critical no longer applies") && subjects[5].contains("observe"), "{subjects:?}");
     assert_eq!(subjects[6], "Project search: deleted the project");
-    assert!(subjects[7].contains("project.delete"), "{subjects:?}");
+    assert!(subjects[7].contains("find / production"), "{subjects:?}");
     assert_eq!(company.alerts().await, [ARRANGED, ARRANGED, ARRANGED, ARRANGED, WEAKER, WEAKER, WEAKER]);
 }

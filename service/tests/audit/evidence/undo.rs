@@ -4,6 +4,7 @@ use super::company::{WEAKER, exception_fields};
 use super::{body, export, written};
 use crate::break_glass::break_glass_fixture;
 use crate::cluster_gates::{GateFixture, open_gate};
+use crate::support::changes::Approved;
 use crate::support::{SampleOrganization, World, world_with_cast};
 use chrono::TimeDelta;
 use governance::Mode;
@@ -13,9 +14,9 @@ use governance::policy::PolicyBody;
 use governance::reporting::report::{ReportFormat, Selection};
 use governance::samples::noon;
 use serde_json::{Value, json};
-use service::directory::Consent;
 use service::directory::{clusters, environments, erasure, projects};
 use service::page::PageRequest;
+use service::policies::ChangeReason;
 use service::{actions, audit, bindings, policies, requests, schedules};
 
 /// Returns the minutes after noon at which each period began and ended.
@@ -162,8 +163,11 @@ async fn policy_binding_is_restored_by_a_wider_one() {
     bindings::bind(system, di, &body(json!({ "policy": id, "environment": "api/production" })), "", None)
         .await
         .unwrap();
-    bindings::unbind(system, di, first_binding(&world, &cast).await.1, "").await.unwrap();
-    policies::save(system, di, id, &body(json!({ "policy": policy("project") })), None).await.unwrap();
+    bindings::unbind(system, di, first_binding(&world, &cast).await.1, "").approved(system, di).await.unwrap();
+    policies::save(system, di, id, &body(json!({ "policy": policy("project") })), None)
+        .approved(system, di)
+        .await
+        .unwrap();
     world.clock.advance(TimeDelta::minutes(1));
     bindings::bind(system, di, &body(json!({ "policy": id, "project": "api" })), "", None).await.unwrap();
     assert_eq!(periods(&world, &cast).await, [(0, Some(1))]);
@@ -186,15 +190,15 @@ async fn change_for_the_whole_organization_counts_for_a_cluster_without_environm
     };
     let (everywhere, staging) = (json!({ "organization": true }), json!({ "environment": "api/staging" }));
     for (name, bindings) in [("Here", json!([staging])), ("All", json!([everywhere])), ("Named", json!([]))] {
-        schedules::save(system, di, None, &named(name, (8, 18), bindings)).await.unwrap();
+        schedules::save(system, di, None, &named(name, (8, 18), bindings)).approved(system, di).await.unwrap();
     }
     policy["conditions"] = json!({ "during": "Named" });
-    policies::save(system, di, id, &body(json!({ "policy": policy })), None).await.unwrap();
+    policies::save(system, di, id, &body(json!({ "policy": policy })), None).approved(system, di).await.unwrap();
     let all = schedules::list(system, di).await.unwrap();
     // The first save affects only staging, and the second everything, through the policy.
     for (name, hours, bindings) in [("All", (8, 18), json!([everywhere, staging])), ("Named", (8, 12), json!([]))] {
         let id = all.iter().find(|one| one.schedule.name == name).unwrap().id;
-        schedules::save(system, di, Some(id), &named(name, hours, bindings)).await.unwrap();
+        schedules::save(system, di, Some(id), &named(name, hours, bindings)).approved(system, di).await.unwrap();
     }
     let selection = Selection { cluster: Some("lab".into()), ..Selection::default() };
     let report = audit::report(system, di, selection).await.unwrap().report;
@@ -219,7 +223,10 @@ async fn erasure_removes_an_address_and_ends_only_the_period_of_its_mapping() {
     let labelled = json!({ "project": "api", "name": "canary", "labels": { "owner": "cy@example.com" } });
     environments::create(&world.system, &cast.di, body(labelled), None).await.unwrap();
     let owner = body(json!({ "slug": "eu-1", "name": "EU", "labels": { "contact": "cy@example.com" } }));
-    clusters::update(&world.system, &cast.di, cast.eu_1, owner, Consent::Implied).await.unwrap();
+    clusters::update(&world.system, &cast.di, cast.eu_1, owner, &ChangeReason::default())
+        .approved(&world.system, &cast.di)
+        .await
+        .unwrap();
     gate.change(json!({ "namespaces": { "shop": "api/canary" } })).await.unwrap();
     change(json!({ "users": { "sso:cy@example.com": "cy@example.com" } })).await;
     change(json!({ "trustedUsers": ["cy@example.com"] })).await;
@@ -244,12 +251,12 @@ async fn deleting_a_resource_ends_the_periods_of_its_binding_and_its_gate() {
     let (system, di) = (&world.system, &cast.di);
     gate.protect("Deploys", &["release.deploy"], json!({ "scope": "environment" })).await;
     let binding = first_binding(world, cast).await;
-    bindings::unbind(system, di, binding.1, "").await.unwrap();
+    bindings::unbind(system, di, binding.1, "").approved(system, di).await.unwrap();
     gate.change(json!({ "namespaces": { "shop": "api/production" } })).await.unwrap();
     gate.change(json!({ "namespaces": {} })).await.unwrap();
     gate.change(json!({ "mode": "off" })).await.unwrap();
     world.clock.advance(TimeDelta::minutes(1));
-    environments::delete(system, di, cast.production).await.unwrap();
+    environments::delete(system, di, cast.production, "").await.unwrap();
     assert_eq!(periods(world, cast).await, [(0, Some(1)), (0, Some(1)), (0, None)]);
     world.clock.advance(TimeDelta::minutes(1));
     clusters::delete(system, di, cast.eu_1).await.unwrap();
@@ -266,7 +273,9 @@ async fn policy_is_restored_in_test_mode_and_by_a_revert() {
     let scene = break_glass_fixture().await;
     let (world, cast) = (&scene.world, &scene.cast);
     let (policy, binding) = first_binding(world, cast).await;
-    let set_mode = async |mode| bindings::set_mode(&world.system, &cast.di, binding, mode, "").await.unwrap();
+    let set_mode = async |mode| {
+        bindings::set_mode(&world.system, &cast.di, binding, mode, "").approved(&world.system, &cast.di).await.unwrap()
+    };
     let save = async |approvals, team: &str| {
         scene.advance_minutes(1);
         let edit = |body: &mut PolicyBody| {
@@ -280,7 +289,7 @@ async fn policy_is_restored_in_test_mode_and_by_a_revert() {
     save(3, "SRE").await;
     set_mode(Mode::Enforce).await;
     scene.advance_minutes(1);
-    let both = |body: &mut PolicyBody| body.quorum.required_team_ids = vec!["security".into()];
+    let both = |body: &mut PolicyBody| body.quorum.required_team_ids = vec!["platform".into()];
     scene.save_gate(policy, both).await.unwrap();
     save(3, "SRE").await;
     assert_eq!(periods(world, cast).await, [(0, Some(2)), (1, Some(2)), (3, Some(4))]);
@@ -300,7 +309,10 @@ async fn policy_for_a_custom_action_stays_weaker_until_it_requires_as_much() {
     bindings::bind(system, di, &binding, "", None).await.unwrap();
     for approvals in [1, 2, 4] {
         world.clock.advance(TimeDelta::minutes(1));
-        policies::save(system, di, id, &body(json!({ "policy": policy(approvals) })), None).await.unwrap();
+        policies::save(system, di, id, &body(json!({ "policy": policy(approvals) })), None)
+            .approved(system, di)
+            .await
+            .unwrap();
     }
     assert_eq!(periods(&world, &cast).await, [(1, Some(3))]);
 }
@@ -423,7 +435,7 @@ async fn deleted_environment_needs_no_binding_again() {
     let both = json!([{ "environment": "api/production" }, { "environment": "api/staging" }]);
     let freeze = Freeze::new(closing(&[(8, 18)], both)).await;
     freeze.save(closing(&[(8, 18)], json!([]))).await;
-    environments::delete(&freeze.world.system, &freeze.cast.di, freeze.cast.staging).await.unwrap();
+    environments::delete(&freeze.world.system, &freeze.cast.di, freeze.cast.staging, "").await.unwrap();
     assert_eq!(freeze.periods().await, [(1, None)]);
     freeze.save(in_production(&[(8, 18)])).await;
     assert_eq!(freeze.periods().await, [(1, Some(2))]);

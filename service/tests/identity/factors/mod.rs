@@ -326,11 +326,11 @@ async fn an_organization_can_require_a_second_factor() {
         require_second_factor: Some(true),
         ..OrganizationBody::default()
     };
-    directory::organization::update(system, &cast.di, body.clone()).await.unwrap();
+    directory::organization::update(system, &cast.di, body.clone(), "").await.unwrap();
     let told = world.audit_lines(&cast.di).await;
     assert_eq!(told.last().unwrap(), "Di required a second factor of members [organization Acme]");
     let silent = OrganizationBody { require_second_factor: None, ..body };
-    assert!(directory::organization::update(system, &cast.di, silent).await.unwrap().require_second_factor);
+    assert!(directory::organization::update(system, &cast.di, silent, "").await.unwrap().view.require_second_factor);
     assert!(matches!(factors::enforce_requirement(system, &cast.ana, ana).await, Err(Error::SecondFactorMissing)));
     world.add_app(ana).await;
     assert!(factors::enforce_requirement(system, &cast.ana, ana).await.unwrap());

@@ -2,13 +2,14 @@
 
 use super::Scene;
 use crate::organization::resource_access::{approve, body};
+use crate::support::changes::Approved;
 use governance::delivery::credentials::TokenClaims;
 use governance::reporting::report::ReportFormat;
 use governance::{Action, Digest, Mode};
 use serde_json::json;
-use service::directory::Consent;
 use service::directory::environments;
 use service::page::PageRequest;
+use service::policies::ChangeReason;
 use service::{Error, audit, bindings, credentials, policies, requests};
 
 #[tokio::test]
@@ -66,7 +67,7 @@ async fn no_policy_and_test_mode_are_unreviewed_and_the_trust_warns_of_them() {
 
     let policy = policies::list(system, di, false, &PageRequest::first()).await.unwrap().items[0].id;
     let binding = policies::show(system, di, policy).await.unwrap().bindings[0].id;
-    bindings::set_mode(system, di, binding, Mode::Observe, "").await.unwrap();
+    bindings::set_mode(system, di, binding, Mode::Observe, "").approved(system, di).await.unwrap();
     assert_eq!(gaps().await.len(), 3);
     let job = scene.job(json!({})).await;
     for environment in ["staging", "production"] {
@@ -120,10 +121,10 @@ async fn subject_survives_a_rename_and_not_a_new_environment_of_that_name() {
     let subject = async |name| scene.token(&job, scene.open(&job, name).await).await["sub"].clone();
     let before = subject("staging").await;
     let renamed = body(json!({ "project": "", "name": "preview", "aliases": [] }));
-    environments::update(system, &cast.di, cast.staging, renamed, Consent::Implied).await.unwrap();
+    environments::update(system, &cast.di, cast.staging, renamed, &ChangeReason::default()).await.unwrap();
     assert_eq!(subject("preview").await, before);
 
-    environments::delete(system, &cast.di, cast.staging).await.unwrap();
+    environments::delete(system, &cast.di, cast.staging, "").await.unwrap();
     scene.world.create_environment(&cast.di, "api", "preview", None).await;
     assert_ne!(subject("preview").await, before);
 }

@@ -62,7 +62,7 @@ impl Incident {
 
     async fn cancel_replaced_requests(&self) {
         let settings = json!({ "name": "Acme", "timezone": "UTC", "requestTtlHours": 24, "approvalTtlHours": 24, "superseding": "cancel" });
-        organization::update(&self.world.system, &self.cast.di, body(settings)).await.unwrap();
+        organization::update(&self.world.system, &self.cast.di, body(settings), "").await.unwrap();
     }
 
     async fn freeze(&self) {

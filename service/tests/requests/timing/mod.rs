@@ -12,6 +12,7 @@ mod schedules;
 mod staging;
 mod waits;
 
+use crate::support::changes::over_rest;
 use crate::support::{SampleOrganization, World};
 use governance::authoring::policy_file::PolicyFile;
 use governance::ids::RequestId;
@@ -50,7 +51,7 @@ async fn protect(world: &World, cast: &SampleOrganization, policies: &[Value], s
         policies.iter().map(|item| bind("policy", item)).chain(schedules.iter().map(|item| bind("schedule", item)));
     let file = json!({ "policies": policies, "schedules": schedules, "bindings": bindings.collect::<Vec<_>>() });
     let file: PolicyFile = serde_json::from_value(file).unwrap();
-    files::apply(&world.system, &cast.di, &file, &ApplyOptions::default(), None).await.unwrap();
+    files::apply(&world.system, &over_rest(&cast.di), &file, &ApplyOptions::default(), None).await.unwrap();
 }
 
 async fn create_executor(world: &World, cast: &SampleOrganization) {

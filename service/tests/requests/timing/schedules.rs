@@ -1,6 +1,7 @@
 //! Changes of schedules, which are versioned and guarded like those of policies.
 
 use super::{approve, deploy, january, policy, protect, weekend_freeze};
+use crate::support::changes::assert_cancelled;
 use crate::support::{error_text, world_with_cast};
 use governance::authoring::policy_file::PolicyFile;
 use governance::timing::options::OptionsBody;
@@ -95,6 +96,5 @@ async fn approved_policy_is_not_bound_if_its_schedule_was_edited_meanwhile() {
     world.clock.set(january("07T13:00"));
     body.schedule.windows[0].repeat = None;
     schedules::save(system, &cast.di, Some(id), &body).await.unwrap();
-    let detail = approve(&world, &cast.ana, request).await.claim.unwrap().detail;
-    assert!(detail.contains("Weekend freeze has changed"), "{detail}");
+    assert_cancelled(&world.system, &cast.di, request, "Weekend freeze has changed").await;
 }

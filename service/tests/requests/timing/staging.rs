@@ -6,7 +6,7 @@ use governance::wire::directory::EnvironmentBody;
 use governance::wire::requests::ResultStatus::{Failed, Succeeded};
 use governance::wire::requests::{ClaimBody, ResultBody};
 use serde_json::json;
-use service::directory::Consent;
+use service::policies::ChangeReason;
 use service::{Error, directory, requests, simulations};
 
 async fn world_with_soak() -> (World, SampleOrganization) {
@@ -121,7 +121,7 @@ async fn rename(
 ) -> Result<(), Error> {
     let body: EnvironmentBody =
         serde_json::from_value(json!({ "project": "api", "name": name, "aliases": aliases })).unwrap();
-    directory::environments::update(&world.system, &cast.di, id, body, Consent::Implied).await.map(drop)
+    directory::environments::update(&world.system, &cast.di, id, body, &ChangeReason::default()).await.map(drop)
 }
 
 #[tokio::test]

@@ -3,6 +3,7 @@
 use super::jobs;
 use super::promises::{BrokenPromise, Kept, Model, OWNER, StagingRun, Tracked, promise, time};
 use super::story::{Access, Job, Kind, Rules, Start, Step, Story, Weekend};
+use crate::support::changes::over_rest;
 use crate::support::{SampleOrganization, World, link_secret, world_with_cast};
 use chrono::TimeDelta;
 use governance::delivery::execution::Report;
@@ -19,9 +20,10 @@ use governance::wire::simulations::SimulationBody;
 use governance::{Refusal, StateName, Timestamp, Violation};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
-use service::directory::{Consent, environments};
+use service::directory::environments;
 use service::outbox::{Executions, Outbox};
 use service::page::PageRequest;
+use service::policies::ChangeReason;
 use service::policies::files::{self, ApplyOptions};
 use service::requests::{self, RequestQuery, Submission, gated};
 use service::store::Store;
@@ -160,7 +162,9 @@ impl Player {
         jobs::trust_pipeline(&world.system, &cast).await;
         let outsider = world.join(&cast.di, "flo@example.com", &["member"]).await;
         let production = body(json!({ "name": "production", "cluster": "eu-1", "countsAs": COUNTS_AS }));
-        environments::update(&world.system, &cast.di, cast.production, production, Consent::Implied).await.unwrap();
+        environments::update(&world.system, &cast.di, cast.production, production, &ChangeReason::default())
+            .await
+            .unwrap();
         // The policy file keeps this limit.
         let schedule = &policy_file(story.rules)["schedules"][0];
         let limited =
@@ -198,9 +202,19 @@ impl Player {
     }
 
     async fn apply(&self, rules: Rules) {
-        files::apply(self.system(), &self.cast.di, &body(policy_file(rules)), &ApplyOptions::default(), None)
-            .await
-            .unwrap();
+        // The story's approvers can't always approve a change of their policies, so the administrator lifts them first.
+        for policy in files::export(self.system(), &self.cast.di).await.unwrap().policies {
+            service::policies::force_unbind(self.system(), None, &policy.name).await.unwrap();
+        }
+        files::apply(
+            self.system(),
+            &over_rest(&self.cast.di),
+            &body(policy_file(rules)),
+            &ApplyOptions::default(),
+            None,
+        )
+        .await
+        .unwrap();
     }
 
     async fn change_access(&mut self, access: Access) {
@@ -212,8 +226,10 @@ impl Player {
         ];
         grants.extend(access.has_sre.then(|| json!({ "team": "SRE", "level": "request" })));
         let changed = &body(json!({ "mode": access.mode, "grants": grants }));
-        let set =
-            |confirmed| resource_access::set(self.system(), &self.cast.di, self.cast.api.into(), changed, confirmed);
+        let set = async |confirmed| {
+            let reason = ChangeReason::new("", confirmed);
+            resource_access::set(self.system(), &self.cast.di, self.cast.api.into(), changed, &reason).await
+        };
         match set(None).await {
             Err(Error::Unconfirmed(impact)) => set(Some(impact.digest())).await.unwrap(),
             result => result.unwrap(),

@@ -166,7 +166,7 @@ const COMMON_ACTION_SETS: [(&str, &str); 2] = [
 /// Encodes the actions that a policy protects as the value of the `protects` select.
 pub(super) fn protected_value(stored: &PolicyBody) -> String {
     if stored.actions.is_empty() {
-        return format!("except:{}", join_sorted_keys(&stored.except_actions));
+        return format!("except:{}", join_sorted_keys(&stored.exceptions()));
     }
     let only = format!("only:{}", join_sorted_keys(&stored.actions));
     let is_listed = single_custom_action(&only).is_some() || COMMON_ACTION_SETS.iter().any(|(value, _)| *value == only);
@@ -240,7 +240,7 @@ mod tests {
         };
         let except = |keys: &[&str]| PolicyBody {
             actions: Vec::new(),
-            except_actions: keys.iter().map(|key| (*key).to_owned()).collect(),
+            except_actions: Some(keys.iter().map(|key| (*key).to_owned()).collect()),
             ..governance::samples::production_gate_body()
         };
         let only =

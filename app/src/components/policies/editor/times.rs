@@ -6,14 +6,10 @@ use words::view;
 use super::choices::{weekday_choices, with_missing_choices};
 use super::step::EditorState;
 use crate::components::zones::ZoneList;
-use crate::form::action;
-use crate::islands::off_hours;
 use crate::kit::{
-    Button, Checkbox, CheckboxGroup, Choice, ChoiceLayout, Field, FormRow, Notice, NumberInput, RadioGroup, Select,
-    Size, TextInput, Tone,
+    Checkbox, CheckboxGroup, Choice, ChoiceLayout, Field, FormRow, NumberInput, RadioGroup, Select, TextInput,
 };
 use crate::server_functions::policies::form::is_outside_office_hours;
-use crate::server_functions::policies::preview::PreviewPolicy;
 
 pub(super) fn time_fold(state: &EditorState) -> AnyView {
     let form = state.form;
@@ -55,12 +51,12 @@ fn day_and_hour_fields(EditorState { form, stored, current, .. }: &EditorState) 
     let weekdays = form.values("conditions.weekdays", &stored.conditions.weekdays);
     let start = number("conditions.startHour", stored.conditions.start_hour);
     let end = number("conditions.endHour", stored.conditions.end_hour);
-    let time_match = current.conditions.time_match.clone().unwrap_or_else(|| "all".to_owned());
+    let time_match = current.conditions.time_match.clone().unwrap_or_default();
     let matches = vec![
+        Choice::new("", t!(editor.match_automatic)).hint(t!(editor.match_automatic_hint)),
         Choice::new("all", t!(editor.match_both)).hint(t!(editor.match_both_hint)),
         Choice::new("any", t!(editor.match_either)).hint(t!(editor.match_either_hint)),
     ];
-    let gap = off_hours_notice(current.conditions.describe_off_hours_gap());
     view! {
         <div class="form group-has-[#outsideOfficeHours:checked]:hidden">
             <CheckboxGroup
@@ -80,7 +76,6 @@ fn day_and_hour_fields(EditorState { form, stored, current, .. }: &EditorState) 
                     <NumberInput value=end />
                 </Field>
             </FormRow>
-            {gap}
             <RadioGroup
                 name="conditions.timeMatch"
                 legend=t!(editor.time_match_label)
@@ -93,19 +88,4 @@ fn day_and_hour_fields(EditorState { form, stored, current, .. }: &EditorState) 
         </div>
     }
     .into_any()
-}
-
-/// The preview's island updates this notice, and handles its button without posting the form.
-fn off_hours_notice(gap: Option<String>) -> impl IntoView {
-    let is_hidden = gap.is_none();
-    view! {
-        <div id=off_hours::NOTICE_ID role="status" hidden=is_hidden>
-            <Notice tone=Tone::Warn>
-                <p id=off_hours::TEXT_ID class="mb-2">{gap}</p>
-                <Button name="useEither" value="true" size=Size::Small attr:formnovalidate=true attr:formaction={action::<PreviewPolicy>()}>
-                    {t!(editor.use_either)}
-                </Button>
-            </Notice>
-        </div>
-    }
 }

@@ -1,5 +1,6 @@
 //! The strip's step with a request's approvals, and the check that it can't get them.
 
+use governance::Action;
 use governance::request::Verdict;
 use governance::wire::requests::{PolicyProgress, RequestView};
 use leptos::prelude::*;
@@ -10,6 +11,7 @@ use super::super::hidden_chars::reveal_hidden;
 use super::super::progress::ApprovalProgress;
 use super::super::seats::{open_seat, taken_seat, your_seat};
 use super::{Check, CheckFacts, CheckState, Step};
+use crate::kit::Code;
 use crate::onboarding::INVITE_APPROVER_URL;
 
 pub(super) fn step(facts: &CheckFacts) -> Option<Step> {
@@ -85,6 +87,9 @@ fn too_few_approvers(facts: &CheckFacts) -> Option<Check> {
         }
     };
     let title = if is_exhausted { t!(request.no_one_else_title) } else { t!(request.too_few_title) };
-    let details = view! { {stuck.iter().map(reason).collect_view()} <p>{next_step}</p> };
+    let is_change = facts.request.action == Action::EnvironmentPolicyUpdate;
+    let ways_out =
+        is_change.then(|| view! { <p>{rich!(request.ways_to_change, command = <Code>"admin unbind"</Code>)}</p> });
+    let details = view! { {stuck.iter().map(reason).collect_view()} <p>{next_step}</p> {ways_out} };
     Some(Check::new("approvers", CheckState::Blocked, title).with_details(details).open_if(true))
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use governance::wire::actions::ActionView;
 use governance::{Action, Permission};
 use leptos::prelude::*;
+use service::policies::{ChangeSubject, PendingChange};
 use words::view;
 
 use super::new_policy_url;
@@ -15,6 +16,7 @@ use crate::components::settings::{SettingsFrame, SettingsSection};
 use crate::kit::{
     Badge, Card, Cell, Code, Column, ErrorSummary, Glyph, LinkButton, Row, Table, Variant, VisuallyHidden,
 };
+use crate::pages::pending_change::WaitingChanges;
 use crate::server_functions::actions::SwitchOnAction;
 use crate::session::{Viewer, system, viewer};
 use crate::{AppError, form, page};
@@ -26,13 +28,15 @@ pub fn ActionsPage() -> impl IntoView {
         async {
             let viewer = viewer().await?;
             let protected = service::actions::policy_counts(&system()?, &viewer.caller).await?;
-            Ok::<_, AppError>((viewer, protected))
+            let is_action = |change: &PendingChange| matches!(change.subject, ChangeSubject::Action(_));
+            let waiting = WaitingChanges::load_where(&system()?, &viewer.caller, is_action).await?;
+            Ok::<_, AppError>((viewer, protected, waiting))
         },
-        |(viewer, protected)| render(viewer, &protected),
+        |(viewer, protected, waiting)| render(viewer, &protected, waiting),
     )
 }
 
-fn render(viewer: Viewer, protected: &BTreeMap<Action, usize>) -> impl IntoView + use<> {
+fn render(viewer: Viewer, protected: &BTreeMap<Action, usize>, waiting: WaitingChanges) -> impl IntoView + use<> {
     let can_manage = viewer.can(Permission::PoliciesManage);
     let actions = can_manage.then(|| {
         view! { <LinkButton href="/settings/new-action" variant=Variant::Primary icon=Glyph::Plus>{t!(own_actions.new)}</LinkButton> }
@@ -64,6 +68,7 @@ fn render(viewer: Viewer, protected: &BTreeMap<Action, usize>) -> impl IntoView 
             actions=actions.map(IntoAny::into_any)
         >
             <ErrorSummary title=t!(own_actions.not_switched_on) errors={form::state_for::<SwitchOnAction>().problems(&[])} />
+            {waiting.notices()}
             {custom}
             {can_manage.then(|| view! { <ReadyMadeActions existing=known /> })}
             {built_in}

@@ -6,6 +6,7 @@ use governance::wire::Ref;
 use governance::wire::actions::ActionView;
 use governance::{Action, Executor, Permission, Scope};
 use leptos::prelude::*;
+use service::policies::ChangeSubject;
 use words::view;
 
 use super::new_policy_url;
@@ -19,6 +20,7 @@ use crate::kit::{
     Badge, Button, Card, Code, CodeBlock, CopyButton, ErrorSummary, Fact, Facts, Form, Glyph, LinkButton, Notice, Tone,
     Variant,
 };
+use crate::pages::pending_change::WaitingChanges;
 use crate::server_functions::actions::{ArchiveAction, RestoreAction, UpdateAction};
 use crate::session::{Viewer, system, viewer};
 use crate::status::to_sentence;
@@ -33,13 +35,20 @@ pub fn ActionPage() -> impl IntoView {
             let (system, viewer) = (system()?, viewer().await?);
             let action = service::actions::show(&system, &viewer.caller, key).await?;
             let policies = service::actions::protecting_policies(&system, &viewer.caller, key).await?;
-            Ok::<_, AppError>((viewer, action, policies, system.issuer().is_some()))
+            let waiting = WaitingChanges::load(&system, &viewer.caller, ChangeSubject::Action(key)).await?;
+            Ok::<_, AppError>((viewer, action, policies, system.issuer().is_some(), waiting))
         },
-        |(viewer, action, policies, has_issuer)| render(viewer, action, policies, has_issuer),
+        |(viewer, action, policies, has_issuer, waiting)| render(viewer, action, policies, has_issuer, waiting),
     )
 }
 
-fn render(viewer: Viewer, action: ActionView, policies: Vec<Ref>, has_issuer: bool) -> impl IntoView {
+fn render(
+    viewer: Viewer,
+    action: ActionView,
+    policies: Vec<Ref>,
+    has_issuer: bool,
+    waiting: WaitingChanges,
+) -> impl IntoView {
     let can_manage = viewer.can(Permission::PoliciesManage);
     let (title, key, archived) = (action.name.clone(), action.key, action.archived);
     let description = if action.description.is_empty() { String::new() } else { to_sentence(&action.description) };
@@ -80,6 +89,7 @@ fn render(viewer: Viewer, action: ActionView, policies: Vec<Ref>, has_issuer: bo
             badges=Some(badges.into_any())
             actions=actions.map(IntoAny::into_any)
         >
+            {waiting.notices()}
             {restore}
             {warnings}
             <Card><ActionSummary action policies editable /> {trust}</Card>

@@ -5,20 +5,19 @@ use governance::ids::ClusterId;
 use governance::organization::resources::ClusterGateMode;
 use governance::wire::cluster_gates::ClusterGateView;
 use governance::wire::directory::ClusterView;
-use governance::wire::requests::RequestView;
 use leptos::either::Either;
 use leptos::prelude::*;
 use service::cluster_gates::{self, GateState};
 use service::directory::clusters;
+use service::policies::ChangeSubject;
 use words::view;
 
-use crate::components::policies::ChangeRequestNotice;
 use crate::components::settings::cluster_gate::{
     ConnectCard, ConnectOptions, GateBadge, GateForm, GateStatus, SettingsFacts,
 };
 use crate::components::settings::{DestructiveActionCard, SettingsFrame, SettingsSection};
 use crate::kit::{Card, Crumb, ErrorSummary, Glyph, LinkButton};
-use crate::pages::pending_change::load_pending_change;
+use crate::pages::pending_change::WaitingChanges;
 use crate::server_functions::cluster_gates::RotateGateKey;
 use crate::session::{Viewer, system, viewer};
 use crate::{AppError, form, page};
@@ -30,7 +29,7 @@ struct GatePageData {
     state: GateState,
     options: ConnectOptions,
     public_url: String,
-    pending_change: Option<RequestView>,
+    pending_change: WaitingChanges,
 }
 
 #[component]
@@ -52,7 +51,7 @@ async fn load() -> Result<GatePageData, AppError> {
             other => Some(Ok(other?)),
         };
     }
-    let pending_change = load_pending_change(&system, &viewer.caller).await?;
+    let pending_change = WaitingChanges::load(&system, &viewer.caller, ChangeSubject::Gate(id)).await?;
     let options = ConnectOptions { gate_url, ca_certificate, connection };
     Ok(GatePageData { viewer, cluster, gate, state, options, public_url: system.base_url().to_owned(), pending_change })
 }
@@ -104,7 +103,7 @@ fn render(data: GatePageData) -> impl IntoView {
             badges=Some(view! { <GateBadge state /> }.into_any())
             actions=Some(actions.into_any())
         >
-            {pending_change.map(|request| view! { <ChangeRequestNotice request /> })}
+            {pending_change.notices()}
             {cards}
         </SettingsFrame>
     }

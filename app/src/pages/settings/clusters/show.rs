@@ -9,9 +9,11 @@ use governance::{Permission, Place};
 use leptos::prelude::*;
 use service::cluster_gates::{self, GateState};
 use service::directory::{clusters, environments, production};
+use service::policies::ChangeSubject;
 use words::view;
 
 use super::LABELS;
+use crate::components::policies::RequiredReasonField;
 use crate::components::settings::ConfirmCoverageLoss;
 use crate::components::settings::cluster_gate::GateSummaryCard;
 use crate::components::settings::executors::{ExecutionSection, ExecutionSectionData};
@@ -21,6 +23,7 @@ use crate::components::settings::{
 };
 use crate::form::FormHandle;
 use crate::kit::{Button, Card, Code, ErrorSummary, Fact, Facts, Form, Glyph, LinkButton, Variant};
+use crate::pages::pending_change::WaitingChanges;
 use crate::pages::settings::executor::load_executor;
 use crate::server_functions::clusters::{DeleteCluster, UpdateCluster};
 use crate::session::{Viewer, system, viewer};
@@ -41,6 +44,7 @@ struct ClusterPageData {
     state: GateState,
     access: AccessChoices,
     executor_section: Option<ExecutionSectionData>,
+    waiting: WaitingChanges,
 }
 
 async fn load() -> Result<ClusterPageData, AppError> {
@@ -58,11 +62,13 @@ async fn load() -> Result<ClusterPageData, AppError> {
     let gate = cluster_gates::show(&system, &viewer.caller, id).await?;
     let state = cluster_gates::states(&system, &viewer.caller).await?.remove(&id).unwrap_or_default();
     let access = AccessChoices::load(&system, &viewer.caller, id.into()).await?;
-    Ok(ClusterPageData { viewer, cluster, hosted, is_production, gate, state, access, executor_section })
+    let subjects = [ChangeSubject::Place(Place::Cluster(id)), ChangeSubject::Gate(id)];
+    let waiting = WaitingChanges::load_where(&system, &viewer.caller, |one| subjects.contains(&one.subject)).await?;
+    Ok(ClusterPageData { viewer, cluster, hosted, is_production, gate, state, access, executor_section, waiting })
 }
 
 fn render(
-    ClusterPageData { viewer, cluster, hosted, is_production, gate, state, access, executor_section }: ClusterPageData,
+    ClusterPageData { viewer, cluster, hosted, is_production, gate, state, access, executor_section, waiting }: ClusterPageData,
 ) -> impl IntoView {
     let (id, can_manage_gate) = (ClusterId(cluster.id), viewer.can(Permission::PoliciesManage));
     let moment = viewer.moment;
@@ -87,6 +93,7 @@ fn render(
     let delete = can_manage.then(|| view! { <DeleteCard cluster=delete empty /> });
     view! {
         <SettingsFrame viewer section=SettingsSection::Clusters title actions=Some(actions.into_any())>
+            {waiting.notices()}
             <Card>
                 <Facts>
                     {facts}
@@ -120,6 +127,7 @@ fn EditCluster(cluster: ClusterView, is_production: bool) -> impl IntoView {
                 <ErrorSummary errors=form.problems(&LABELS) />
                 <input type="hidden" name="id" value=id />
                 <ClusterFields form stored is_production />
+                <RequiredReasonField form id="cluster-reason" />
                 <ConfirmCoverageLoss impact=form.impact() />
                 <div class="actions"><Button variant=Variant::Primary>{t!(clusters.save)}</Button></div>
             </Form>

@@ -7,10 +7,11 @@ use service::directory::import::import;
 use words::view;
 
 use crate::components::file_text::FileText;
+use crate::components::policies::RequiredReasonField;
 use crate::components::resources::BelowEnvironments;
 use crate::form::{FormHandle, FormState};
 use crate::kit::{
-    Badge, Button, Card, Cell, Column, Disclosure, ErrorSummary, Field, Form, Notice, Row, Table, TextArea, Tone,
+    Badge, Button, Card, Cell, Column, Disclosure, ErrorSummary, Field, Form, Notice, Row, Size, Table, TextArea, Tone,
     Variant,
 };
 use crate::pages::settings::require_permission;
@@ -35,7 +36,8 @@ async fn load() -> Result<PageData, AppError> {
     let viewer = require_permission(Permission::ResourcesManage).await?;
     let mut form = form::state_for::<ImportProjects>();
     let mut preview = None;
-    if form.refused.as_ref().is_some_and(|refused| refused.status == PREVIEW_STATUS) {
+    // A policy can ask for the reason of a move, which the preview has offered.
+    if form.refused.as_ref().is_some_and(|refused| refused.status == PREVIEW_STATUS) || form.error("reason").is_some() {
         match import(&system()?, &viewer.caller, ProjectListBody { list: form.value("list", ""), dry_run: true }).await
         {
             Ok(result) => preview = Some(result),
@@ -62,6 +64,7 @@ fn render(PageData { form, preview }: PageData) -> impl IntoView {
                             <TextArea rows=8 mono=true value=list placeholder=t!(projects.list_example) />
                         </Field>
                     </FileText>
+                    <RequiredReasonField form id="import-reason" />
                     <div class="actions"><Button variant>{t!(projects.preview)}</Button></div>
                 </Form>
             </Card>
@@ -72,11 +75,12 @@ fn render(PageData { form, preview }: PageData) -> impl IntoView {
 fn preview_card(result: ProjectImport, fingerprint: String) -> AnyView {
     let additions = result.describe_additions();
     let button = additions.is_some().then(|| {
+        let fingerprint = fingerprint.clone();
         view! { <Button form=FORM_ID name="previewed" value=fingerprint variant=Variant::Primary>{t!(projects.import)}</Button> }
     });
     let title = additions
         .map_or_else(|| t!(projects.nothing_missing).to_owned(), |additions| t!(projects.would_create, additions));
-    let ProjectImport { projects, new_teams, new_service_accounts: accounts, differences, warnings, .. } = result;
+    let ProjectImport { projects, new_teams, new_service_accounts: accounts, differences, warnings, moves } = result;
     let teams = (!new_teams.is_empty()).then(|| {
         let title = t!(projects.new_teams, count = new_teams.len());
         view! { <Notice tone=Tone::Info title>{new_teams.join(", ")}</Notice> }
@@ -85,6 +89,15 @@ fn preview_card(result: ProjectImport, fingerprint: String) -> AnyView {
     let differences = (!differences.is_empty()).then(|| {
         let summary = t!(projects.differences, count = differences.len());
         view! { <Disclosure summary open=true>{lines(differences)}</Disclosure> }
+    });
+    let moves = (!moves.is_empty()).then(|| {
+        let label = t!(projects.move_button, count = moves.len());
+        view! {
+            <Notice tone=Tone::Info title=t!(projects.move_title)>
+                <p class="mb-2">{t!(projects.move_text, moves = moves.join(", "))}</p>
+                <Button form=FORM_ID name="moved" value=fingerprint size=Size::Small>{label}</Button>
+            </Notice>
+        }
     });
     let accounts = (!accounts.is_empty()).then(|| {
         let summary = t!(projects.new_accounts, count = accounts.len());
@@ -96,7 +109,7 @@ fn preview_card(result: ProjectImport, fingerprint: String) -> AnyView {
             .to_vec();
         view! { <Table caption=t!(projects.preview) columns>{projects.into_iter().map(row).collect_view()}</Table> }
     });
-    view! { <Card title actions=button.into_any()><div class="form">{teams} {warnings} {differences} {accounts} {table}</div></Card> }.into_any()
+    view! { <Card title actions=button.into_any()><div class="form">{teams} {warnings} {differences} {moves} {accounts} {table}</div></Card> }.into_any()
 }
 
 fn lines(sentences: Vec<String>) -> impl IntoView {

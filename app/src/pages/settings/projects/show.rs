@@ -2,16 +2,15 @@
 
 use governance::ids::ProjectId;
 use governance::wire::directory::{ClusterView, ProjectBody, ProjectView};
-use governance::wire::requests::RequestView;
 use governance::{Permission, Place};
 use leptos::prelude::*;
 use service::directory::{clusters, projects};
+use service::policies::ChangeSubject;
 use service::resource_access;
 use service::resource_access::Staffing;
 use words::view;
 
 use super::{LABELS, environment_links};
-use crate::components::policies::ChangeRequestNotice;
 use crate::components::resources::{ProjectFrame, ResourceTab};
 use crate::components::settings::executors::{ExecutionSection, ExecutionSectionData};
 use crate::components::settings::{
@@ -19,7 +18,7 @@ use crate::components::settings::{
 };
 use crate::form::FormHandle;
 use crate::kit::{Button, Card, Code, ErrorSummary, Fact, Facts, Field, Form, Notice, TextArea, Tone};
-use crate::pages::pending_change::load_pending_change;
+use crate::pages::pending_change::WaitingChanges;
 use crate::pages::settings::executor::load_executor;
 use crate::server_functions::projects::{DeleteProject, UpdateProject};
 use crate::session::{Viewer, system, viewer};
@@ -31,8 +30,7 @@ struct ProjectPageData {
     staffing: Option<Staffing>,
     clusters: Vec<ClusterView>,
     access: AccessChoices,
-    /// The approval request for the change that the viewer just submitted.
-    waiting: Option<RequestView>,
+    waiting: WaitingChanges,
     /// The executor and its recent executions. `None` unless the viewer can manage resources.
     executor: Option<ExecutionSectionData>,
 }
@@ -53,7 +51,7 @@ async fn load() -> Result<ProjectPageData, AppError> {
         project: projects::show(&system, &viewer.caller, id).await?,
         clusters: clusters::list(&system, &viewer.caller).await?,
         access: AccessChoices::load(&system, &viewer.caller, id.into()).await?,
-        waiting: load_pending_change(&system, &viewer.caller).await?,
+        waiting: WaitingChanges::load(&system, &viewer.caller, ChangeSubject::Place(Place::Project(id))).await?,
         viewer,
     })
 }
@@ -73,7 +71,7 @@ fn render(data: ProjectPageData) -> impl IntoView {
     let ProjectView { id, slug, name, .. } = project.clone();
     view! {
         <ProjectFrame id slug name current=ResourceTab::Settings>
-            {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
+            {waiting.notices()}
             <ErrorSummary title=t!(projects.not_deleted) errors={form::state_for::<DeleteProject>().problems(&[("reason", t!(projects.reason))])} />
             <DuplicateNamesNotice kind=t!(environments.plural) items=environments />
             {staffing.map(staffing_warnings)}

@@ -31,7 +31,7 @@ use crate::ids::MemberId;
 use crate::organization::action::Action;
 use crate::organization::grants::Insiders;
 use crate::organization::people::Roster;
-use crate::organization::resources::{Resources, Target};
+use crate::organization::resources::{ClusterGateMode, Resources, Target};
 use crate::payloads::danger::{Assessment, Dangers};
 use crate::policy::approvers::eligible;
 use crate::policy::{Mode, Place, Policy, Week};
@@ -50,6 +50,8 @@ const HORIZON: TimeDelta = TimeDelta::days(366);
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Profile {
     policies: BTreeMap<usize, Mode>,
+    /// The policies that the action would lift, and that therefore apply at all times.
+    guards: BTreeSet<usize>,
     schedules: BTreeSet<usize>,
     /// Whether every change meets every `changes` condition, because its payload isn't read.
     ignores_dangers: bool,
@@ -184,6 +186,34 @@ impl<'a> ProtectionAnalysis<'a> {
 
     fn profile(&mut self, action: Action, target: Target) -> Profile {
         let Facts { resources, policies, roster, .. } = self.facts;
+        let mut own = self.bound_profile(action, target);
+
+        // Through a gate, a change in a namespace that isn't mapped meets only the cluster's own policies.
+        let gate = target.cluster.and_then(|id| resources.gate(id));
+        let is_at_gate = gate.is_some_and(|gate| gate.mode != ClusterGateMode::Off);
+        for (implied, within) in policies.implied_by(action, &target, is_at_gate, resources) {
+            self.bound_profile(implied, within)
+                .policies
+                .into_iter()
+                .for_each(|(index, mode)| own.add_policy(index, mode));
+        }
+        for guard in policies.guards_at(action, &target, resources) {
+            let Some(index) = policies.policies.iter().position(|policy| policy.id == guard) else { continue };
+            own.add_policy(index, Mode::Enforce);
+            own.guards.insert(index);
+        }
+        own.ignores_dangers = Assessment::certain(Dangers::NONE).for_action(action).doubt.is_some();
+        if roster.has_restrictions()
+            && own.policies.keys().any(|index| policies.policies[*index].template.approvers.is_none())
+        {
+            own.insiders = roster.insiders_of(&current_access_scope(action, &[target], resources));
+        }
+        own
+    }
+
+    /// Returns the policies and schedules that are bound at the target itself, and cover the action.
+    fn bound_profile(&mut self, action: Action, target: Target) -> Profile {
+        let Facts { resources, policies, .. } = self.facts;
         let all = self.by_target.entry(target).or_insert_with(|| {
             let mut all = Profile::default();
             for bound in Place::for_target(&target, resources).filter_map(|place| self.bound_at.get(&place)) {
@@ -202,15 +232,6 @@ impl<'a> ProtectionAnalysis<'a> {
         let mut own = all.clone();
         own.policies.retain(|index, _| policies.policies[*index].template.protects(action));
         own.schedules.retain(|index| resources.schedules()[*index].schedule.covers(action, is_blocked));
-        for (implied, within) in policies.implied_by(action, &target, resources) {
-            self.profile(implied, within).policies.into_iter().for_each(|(index, mode)| own.add_policy(index, mode));
-        }
-        own.ignores_dangers = Assessment::certain(Dangers::NONE).for_action(action).doubt.is_some();
-        if roster.has_restrictions()
-            && own.policies.keys().any(|index| policies.policies[*index].template.approvers.is_none())
-        {
-            own.insiders = roster.insiders_of(&current_access_scope(action, &[target], resources));
-        }
         own
     }
 
@@ -235,7 +256,8 @@ impl<'a> ProtectionAnalysis<'a> {
         if let Some(known) = self.situations.get(profile) {
             return known.clone();
         }
-        let conditions: Vec<_> = profile.enforced().map(|index| (index, self.tracks_of(index))).collect();
+        let tracks_of = |index| if profile.guards.contains(&index) { Vec::new() } else { self.tracks_of(index) };
+        let conditions: Vec<_> = profile.enforced().map(|index| (index, tracks_of(index))).collect();
         let closures: Vec<Track> = profile.schedules.iter().copied().map(Track::ScheduleIsClosed).collect();
         let tracks: BTreeSet<Track> = conditions.iter().flat_map(|(_, own)| own).chain(&closures).copied().collect();
         let spans: Vec<Rc<[Span]>> = tracks.iter().map(|track| self.spans(*track)).collect();

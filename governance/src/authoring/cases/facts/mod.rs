@@ -25,7 +25,8 @@ pub(super) fn from_document(document: &TestDocument, errors: &mut Vec<DocumentIs
     let sessions = sessions::build_sessions(document, &roster, &resources, errors, &mut warnings);
     let policies = policies.into_iter().filter_map(|(_, policy)| policy).collect();
     let settings = Settings { timezone: document.organization.timezone, ..Settings::default() };
-    (Facts { settings, roster, resources, policies: PolicySet { policies, bindings }.into(), sessions }, warnings)
+    let policies = PolicySet::new(policies, bindings).with_current_guards(&roster).into();
+    (Facts { settings, roster, resources, policies, sessions }, warnings)
 }
 
 /// The phrase that error messages use for the source of the definitions: "this document".

@@ -173,7 +173,7 @@ fn requester_permissions_are_not_checked() {
     for (permissions, action) in [("[]", "release.deploy"), ("[]", "project.delete"), ("[]", "break_glass.initiate")] {
         let text = file_with("  ana: {", &format!("  ana: {{ active: false, permissions: {permissions},"))
             .replace("      action: release.deploy", &format!("      action: {action}"))
-            .replace("    actions: [release.deploy]\n", "");
+            .replace("    actions: [release.deploy]\n", "    exceptActions: []\n");
         assert_eq!(report(&text).failures().count(), 0, "{action}: {:?}", report(&text));
     }
 }

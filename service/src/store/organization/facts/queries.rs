@@ -128,12 +128,19 @@ fn resources_from_rows(
     Ok(Resources::new(projects, environments, clusters))
 }
 
-/// Loads the current version of each unarchived policy, and the bindings.
-pub(super) async fn load_policy_set(tx: &Tx, organization: OrganizationId) -> Result<PolicySet, Error> {
-    let live = policies::list(tx, organization, false).await?.into_iter().map(|stored| Policy {
+/// Loads the current version of each unarchived policy, the bindings, and the guards.
+pub(super) async fn load_policy_set(
+    tx: &Tx,
+    organization: OrganizationId,
+    roster: &Roster,
+) -> Result<PolicySet, Error> {
+    let live = policies::list(tx, organization, false).await?;
+    let guards = live.iter().filter(|stored| stored.guards_itself).map(|stored| stored.id).collect();
+    let live = live.into_iter().map(|stored| Policy {
         id: stored.id,
         version: stored.current.version,
         template: stored.current.template,
     });
-    Ok(PolicySet { policies: live.collect(), bindings: policies::bindings(tx, organization).await? })
+    let bindings = policies::bindings(tx, organization).await?;
+    Ok(PolicySet { policies: live.collect(), bindings, guards }.with_current_guards(roster))
 }

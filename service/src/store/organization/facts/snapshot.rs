@@ -74,11 +74,11 @@ pub async fn load_uncached(tx: &Tx, organization: OrganizationId) -> Result<Cach
     let roster = queries::load_roster(tx, organization).await?;
     let by_name: BTreeSet<_> = roster.members().map(|member| (sort_key(&member.name), member.id)).collect();
     Ok(CachedFacts {
+        policies: queries::load_policy_set(tx, organization, &roster).await?.into(),
         roster,
         members_by_name: by_name.into_iter().map(|(_, id)| id).collect(),
         joined_at: members::load_join_times(tx, organization).await?,
         resources: queries::load_resources(tx, organization).await?,
-        policies: queries::load_policy_set(tx, organization).await?.into(),
         sessions: break_glass::list_unended(tx, organization).await?,
         executors: executors::read_all(tx, organization).await?,
         webhooks: webhooks::load_subscriptions(tx, organization).await?,

@@ -74,7 +74,7 @@ impl AccessBody {
         t!(grants.changed, before = self.describe(), after = after.describe())
     }
 
-    fn describe(&self) -> String {
+    pub(crate) fn describe(&self) -> String {
         let grantees = Vec::from_iter(self.grants.iter().map(GrantBody::describe)).join(", ");
         let or_no_one = if grantees.is_empty() { t!(grants.no_one) } else { &grantees };
         match self.mode {

@@ -374,3 +374,31 @@ async fn concurrent_jobs_share_one_key_fetch() {
     futures::future::join_all((0..20).map(|_| exchange_id_token(&job, &id_token))).await;
     assert_eq!(issuer.key_fetch_count(), 1);
 }
+
+#[tokio::test]
+async fn job_changes_a_policy_once_someone_other_than_its_starter_approves() {
+    let issuer = start_mock_issuer().await;
+    let site = site_trusting_issuer(&issuer.url).await;
+    let di = site.signed_in("di@example.com").await;
+    let account = json!({ "name": "Policies", "scopes": ["requests.open", "requests.read", "policies.manage"] });
+    let account = di.post("/api/v1/service-accounts").json(&account).await.json::<Value>();
+    let pipeline = json!({ "host": "github", "issuer": issuer.url, "repository": "acme/policies", "branch": "main" });
+    let path = format!("/api/v1/service-accounts/{}/pipelines", account["id"].as_str().unwrap());
+    di.post(&path).json(&pipeline).await.assert_status(StatusCode::CREATED);
+
+    let job = site.browser();
+    let id_token = issuer.id_token(&site, "1", &json!({ "repository": "acme/policies" }));
+    let session = exchange_id_token(&job, &id_token).await.json::<Value>();
+    let apply = async |approvals: u32| {
+        let policy = json!({ "name": "All", "scope": "organization", "quorum": { "minApprovals": approvals } });
+        let file = json!({ "policies": [policy], "bindings": [{ "policy": "All", "organization": true }] });
+        let call = job.put("/api/v1/policy-set").authorization_bearer(session["token"].as_str().unwrap());
+        call.json(&file).await.json::<Value>()
+    };
+    assert_eq!(apply(1).await["outcome"], "done");
+
+    let reviews = format!("/api/v1/requests/{}/reviews", apply(2).await["request"].as_str().unwrap());
+    let approval = json!({ "verdict": "approve" });
+    site.signed_in("bo@example.com").await.post(&reviews).json(&approval).await.assert_status_forbidden();
+    assert_eq!(di.post(&reviews).json(&approval).await.json::<Value>()["state"], "succeeded");
+}

@@ -69,7 +69,8 @@ pub async fn store_former_names(
     if names.is_empty() {
         return Ok(());
     }
-    let (row, until) = (system.new_id(), system.now());
+    let row = system.new_id();
+    let until = system.now();
     let labels = before.all_labels(place);
     match place {
         Place::Organization => {}
@@ -241,25 +242,20 @@ impl NameChange<'_> {
         if let Some(schedule) = former_policies.schedule_lost_by_moved_name(former, (new_holder, self.after)) {
             return Err(Error::Conflict(t!(schedules.earlier_name, schedule, kind, name)));
         }
+        if let Some(policy) = former_policies.loss_from_moved_name(former, self.policy_set, (new_holder, self.after)) {
+            let advice = self.advice(&former_policies, policy, former_holder, new_holder);
+            let message = t!(directory.earlier_protected, policy = policy.template.name, kind, name, advice);
+            return Err(Error::Conflict(message));
+        }
+
         let access = |resource| match &self.new_access {
             Some((new, access)) if *new == resource => access.clone(),
             _ => self.roster.access(resource),
         };
-        match former_policies.loss_from_moved_name(former, self.policy_set, (new_holder, self.after)) {
-            None => match former_policies.loosened_by_moved_name(former, (new_holder, self.after), access) {
-                None => Ok(()),
-                Some(policy) => {
-                    Err(Error::Conflict(t!(directory.earlier_restricted, policy = policy.template.name, kind, name)))
-                }
-            },
-            Some(policy) => Err(Error::Conflict(t!(
-                directory.earlier_protected,
-                policy = policy.template.name,
-                kind,
-                name,
-                advice = self.advice(&former_policies, policy, former_holder, new_holder)
-            ))),
+        if let Some(policy) = former_policies.loosened_by_moved_name(former, (new_holder, self.after), access) {
+            return Err(Error::Conflict(t!(directory.earlier_restricted, policy = policy.template.name, kind, name)));
         }
+        Ok(())
     }
 
     /// Returns the name that the former holder counted as, and the resources in which the new one does, too.

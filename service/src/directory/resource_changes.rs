@@ -142,7 +142,8 @@ impl Writer<'_> {
 
     async fn save_cluster(&self, before: &Cluster, after: &Cluster) -> Result<(), Error> {
         let Self { tx, author, .. } = *self;
-        let (place, about) = (Place::Cluster(after.id), EventSubject::for_cluster(after));
+        let place = Place::Cluster(after.id);
+        let about = EventSubject::for_cluster(after);
         let relabelled = labels::changes(&before.labels, &after.labels);
         if after.environment != before.environment || relabelled.is_some() {
             self.note_attributes(place).await?;
@@ -164,14 +165,17 @@ impl Writer<'_> {
 
     /// Gives the next event a resource's new name and labels, and what they lose.
     async fn note_attributes(&self, place: Place) -> Result<(), Error> {
-        let (before, after, now) = (self.facts.clone(), self.after.clone(), self.author.at);
+        let before = self.facts.clone();
+        let after = self.after.clone();
+        let now = self.author.at;
         let evidence = blocking(move || Evidence::for_resource_change(place, &before, &after, now)).await?;
         self.tx.evidence().prepend_changes(evidence);
         Ok(())
     }
 
     async fn store_former_names(&self, place: Place) -> Result<(), Error> {
-        let (organization, before) = (self.author.organization, &self.facts.resources);
+        let organization = self.author.organization;
+        let before = &self.facts.resources;
         name_reuse::store_former_names(self.tx, self.system, organization, place, before, &self.after).await
     }
 }

@@ -118,6 +118,7 @@ pub fn ChangeReasonField(
 /// The reason field of a form whose changes seldom need approval. It appears once a policy has asked for a reason.
 #[component]
 pub fn RequiredReasonField(form: FormHandle, id: &'static str) -> impl IntoView {
-    let (submitted_value, error) = (form.value("reason", ""), form.error("reason"));
+    let submitted_value = form.value("reason", "");
+    let error = form.error("reason");
     (error.is_some() || !submitted_value.is_empty()).then(|| view! { <ChangeReasonField id submitted_value error /> })
 }

@@ -19,7 +19,8 @@ impl ChangeSet {
     /// resource without environments counts as a target itself, as does such a cluster within the organization. Further
     /// targets ensure that no one avoids an approval by deleting or adding an environment first.
     pub fn affected_targets(&self, facts: &Facts) -> BTreeSet<Target> {
-        let (resources, protectors) = (&facts.resources, Protectors::new(facts));
+        let resources = &facts.resources;
+        let protectors = Protectors::new(facts);
         let mut places: BTreeSet<Place> =
             self.changes.iter().flat_map(|change| change.affected_places(facts)).collect();
         let mut affected: BTreeSet<Target> = places.iter().flat_map(|place| targets_within(place, resources)).collect();

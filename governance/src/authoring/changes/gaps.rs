@@ -69,7 +69,8 @@ impl ChangeSet {
     pub fn opened_gaps(&self, facts: &Facts, now: Timestamp) -> Vec<PolicyWarning> {
         let Ok(applied) = self.apply(facts) else { return Vec::new() };
         // That a lifted policy no longer guards itself is no further gap.
-        let (mut changed, mut facts) = (applied.into_facts(facts), facts.clone());
+        let mut changed = applied.into_facts(facts);
+        let mut facts = facts.clone();
         changed.policies.guards.clear();
         facts.policies.guards.clear();
         let (facts, resources) = (&facts, &facts.resources);

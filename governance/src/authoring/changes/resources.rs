@@ -86,7 +86,8 @@ impl ResourceChange {
 
     /// Checks that nothing has happened since the change was made that it would overwrite or clash with.
     pub(super) fn check(&self, facts: &Facts) -> Result<(), ChangeError> {
-        let (place, before) = (self.place(), &facts.resources);
+        let place = self.place();
+        let before = &facts.resources;
         let after = self.resources_after(before);
         let host = after.cluster_of(&place.target(&after)).map(Place::Cluster);
         if let Some(gone) = [place].into_iter().chain(host).find(|one| !one.exists(before)) {

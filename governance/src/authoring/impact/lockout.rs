@@ -85,7 +85,7 @@ impl<'a> LockingPolicy<'a> {
             (missing(Action::EnvironmentPolicyUpdate, changes), missing(Action::BreakGlassInitiate, break_glass));
         let (changes, break_glass) = (change.is_some(), start.is_some());
         let always = Conditions::default();
-        let conditions = if is_guard && changes { &always } else { &policy.template.conditions };
+        let conditions = if is_guard { &always } else { &policy.template.conditions };
         let zone = facts.settings.timezone;
         let why = change.or(start)?;
         let spans = next_days(conditions, now, LOOKAHEAD_DAYS, zone, &ZoneDatabase);

@@ -96,8 +96,10 @@ impl ResourceChange {
         if self.base() != self.undone(facts).base() {
             return Err(ChangeError::Conflict(t!(policy_changes.changed_meanwhile, resource = place.describe(before))));
         }
-        if let Self::SetAccess { access, .. } = self
-            && access.own_teams().into_iter().any(|team| facts.roster.team(team).is_none())
+        // Stored access keeps the grants of deleted teams, so only those that the change adds count.
+        if let Self::SetAccess { resource, access, .. } = self
+            && let added = &access.own_teams() - &facts.roster.access(*resource).own_teams()
+            && added.into_iter().any(|team| facts.roster.team(team).is_none())
         {
             return Err(ChangeError::Conflict(t!(policy_changes.team_deleted_meanwhile).to_owned()));
         }

@@ -193,3 +193,20 @@ async fn the_gate_of_argo_cds_cluster_needs_the_policies_of_other_clusters() {
     acme.rest.patch("/clusters/hub/gate", json!({ "mode": "enforce" })).await;
     assert_eq!(acme.rest.patch("/clusters/hub/gate", json!({ "mode": "off" })).await["outcome"], "pending");
 }
+
+#[tokio::test]
+async fn the_import_moves_a_project_that_still_has_a_deleted_teams_grant() {
+    let acme = restricted_checklist().await;
+    let gone = acme.create("/teams", json!({ "name": "Gone", "members": [] })).await;
+    let mut access = restricted_to(&["Till", "Gone"]);
+    access["grants"][1]["environments"] = json!(["staging"]);
+    assert_eq!(acme.rest.put("/projects/till/access", access).await["mode"], "restricted");
+    acme.rest.delete(&format!("/teams/{gone}")).await;
+
+    let owner = acme.owner().await.main();
+    owner.open("/settings/projects/import").await;
+    owner.fill("List", "project,team\ntill,Others\n");
+    owner.press("Preview").await;
+    owner.press("Import and move 1 project").await;
+    owner.assert_contains("This change is waiting for approval");
+}

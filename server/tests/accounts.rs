@@ -193,24 +193,6 @@ async fn forgotten_password_is_reset_by_email() {
 }
 
 #[tokio::test]
-async fn without_email_an_admin_creates_the_password_reset_link() {
-    let site = crate::site::site().await;
-    let owner = site.owner().await;
-    let bo = site.join(&owner, "bo@example.com").await.member;
-    site.browser().get("/login/forgot-password").await.assert_text_contains("Ask an admin of your organization");
-    let di = site.signed_in("di@example.com").await;
-    let page = format!("/settings/members/{bo}");
-    di.get(&page).await.assert_text_contains("Reset password");
-    let id = bo.to_string();
-    submit(&di, &page, "members/create-password-link", &[("id", &id)]).await.assert_header("location", &page);
-    let shown = di.get(&page).await.text();
-    let (_, rest) = shown.split_once("/login/reset-password/").unwrap();
-    let link = rest.split(['<', '"']).next().unwrap();
-    site.browser().get(&format!("/login/reset-password/{link}")).await.assert_text_contains("bo@example.com");
-    assert!(!di.get(&page).await.text().contains(link), "it is shown once");
-}
-
-#[tokio::test]
 async fn email_change_is_confirmed_through_an_emailed_link() {
     let (site, _) = site_with_mail().await;
     let browser = site.signed_in("di@example.com").await;

@@ -70,17 +70,6 @@ pub async fn separate_member(id: MemberId) -> Result<(), AppError> {
     Ok(())
 }
 
-/// Creates a one-time password reset link for a member. The next page shows it once.
-///
-/// The viewer must have all of the member's permissions, and only an owner can create a link for an owner. Fails with
-/// 409 for the viewer's own account, a deactivated member, or a login that also belongs to another organization.
-#[server(endpoint = "members/create-password-link")]
-pub async fn create_password_link(id: MemberId) -> Result<(), AppError> {
-    let link = recovery::link_for(&system()?, &caller().await?, id).await?;
-    form::redirect_with_secret(&format!("/settings/members/{id}"), t!(members.link_created), link.url);
-    Ok(())
-}
-
 /// Permanently erases a deactivated member's personal data, and with `texts` also their reasons and comments. Only
 /// owners can do this, and they confirm by typing `member_name`. Fails with 409 if the audit log can't be signed.
 #[server(endpoint = "members/erase")]

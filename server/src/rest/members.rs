@@ -4,7 +4,6 @@
 use axum::extract::State;
 use governance::ids::MemberId;
 use governance::wire::Page;
-use governance::wire::accounts::PasswordLink;
 use governance::wire::directory::{MemberBody, MemberView};
 use governance::wire::privacy::ErasureBody;
 use serde::Deserialize;
@@ -24,7 +23,6 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::default()
         .routes(routes!(list))
         .routes(routes!(show, update))
-        .routes(routes!(create_password_link))
         .routes(routes!(erase))
         .routes(routes!(list_duplicates))
         .routes(routes!(keep))
@@ -86,21 +84,6 @@ async fn update(
     Json(body): Json<MemberBody>,
 ) -> Result<Json<MemberView>, Problem> {
     Ok(Json(members::update(&system, &caller, id, body, confirm).await?))
-}
-
-/// Create a password reset link
-///
-/// Creates a single-use link for a member who forgot their password. The link expires after 24 hours and is shown only
-/// once. The member gets an alert. Needs `members.manage`, and every permission that the member has. API tokens can't
-/// create these links. Returns 409 if the login also belongs to another organization.
-#[utoipa::path(post, path = "/members/{id}/password-link", tag = "Members",
-    responses((status = 200, description = "The link, shown only now", body = PasswordLink)))]
-async fn create_password_link(
-    State(system): State<System>,
-    Authenticated(caller): Authenticated,
-    Id(id): Id<MemberId>,
-) -> Result<Json<PasswordLink>, Problem> {
-    Ok(Json(recovery::link_for(&system, &caller, id).await?))
 }
 
 /// Erase a member's personal data

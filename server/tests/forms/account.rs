@@ -98,20 +98,15 @@ async fn without_email_an_admin_creates_a_password_reset_link_for_a_member() {
     let acme = acme().await;
     let bo = acme.join("Bo").await;
     bo.open("/login/forgot-password").await;
-    bo.main().assert_shows("Ask an admin of your organization");
+    bo.main().assert_shows("for a link");
     bo.save_for_axe();
 
-    let owner = acme.owner().await;
-    owner.open("/settings/members").await;
-    owner.main().follow("Bo").await;
-    owner.press("Create link").await;
-    owner.assert_notice("Link created.");
-    owner.save_for_axe();
+    let link = service::accounts::recovery::link_by_administrator(&acme.site.system, "bo@acme.example").await.unwrap();
     bo.open("/notifications/alerts").await;
     bo.main().assert_shows("created a link with which Bo can choose a new password");
 
     let elsewhere = acme.visitor();
-    elsewhere.open(&owner.find(".secret").text()).await;
+    elsewhere.open(&link.url).await;
     elsewhere.fill("New password", NEW_PASSWORD);
     elsewhere.press("Change password").await;
     elsewhere.assert_notice("Password changed.");

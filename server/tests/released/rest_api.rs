@@ -5,8 +5,11 @@ use server::rest::openapi::DOCUMENT;
 use std::collections::BTreeSet;
 
 /// The differences that the changelog names.
-const ANNOUNCED: &[&str] =
-    &["POST /approval-policies 201.warnings: is gone", "POST /approval-policies/{id}/archival 200.warnings: is gone"];
+const ANNOUNCED: &[&str] = &[
+    "POST /members/{id}/password-link: is gone",
+    "POST /approval-policies 201.warnings: is gone",
+    "POST /approval-policies/{id}/archival 200.warnings: is gone",
+];
 
 #[derive(Clone, Copy, PartialEq)]
 enum DataDirection {

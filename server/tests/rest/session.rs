@@ -123,16 +123,10 @@ async fn revoked_invitation_is_not_found() {
 }
 
 #[tokio::test]
-async fn admin_can_create_a_password_link_but_not_with_a_token() {
+async fn not_even_an_owner_gets_a_link_to_log_in_as_a_colleague() {
     let api = api().await;
     let address = format!("/members/{}/password-link", api.cast.bo.member);
-    let made = api.send(&api.person("di").await, Method::POST, &address, None, &[]).await.expect(200);
-    let url = made["url"].as_str().unwrap();
-    assert!(url.starts_with("https://countersign.example/login/reset-password/"), "{url}");
-    assert_eq!(made["expiresAt"], "2026-01-08T12:00:00Z");
-    let token = api.token(&api.cast.di, &["directory.manage"]).await;
-    let refused = api.send(&token, Method::POST, &address, None, &[]).await.expect(403);
-    assert_eq!(refused["detail"], "API tokens can't create password links");
+    api.send(&api.person("di").await, Method::POST, &address, None, &[]).await.expect(404);
 }
 
 #[tokio::test]

@@ -116,12 +116,7 @@ pub(super) async fn build_verification_mail(
         return Ok(AccountEmail::AddressTaken);
     }
     let (secret, now) = (secret::random(), system.now());
-    let link = AccountLink {
-        login,
-        email: Some(mail.address.clone()),
-        created_by: None,
-        expires_at: now + VERIFICATION_LINK_TTL,
-    };
+    let link = AccountLink { login, email: Some(mail.address.clone()), expires_at: now + VERIFICATION_LINK_TTL };
     account_links::insert(tx, LinkPurpose::Email, &link, &secret::fingerprint(&secret), now).await?;
     Ok(AccountEmail::VerifyAddress { url: format!("{}/account/email/{secret}", system.base_url()) })
 }

@@ -180,10 +180,14 @@ async fn reset_and_verification_requests_fail_without_a_mail_server() {
 async fn admin_created_reset_link_notifies_the_member_and_is_audited() {
     let (world, cast) = world_with_mail().await;
     let system = &world.system;
-    let made = recovery::link_for(system, &cast.di, cast.bo.member).await.unwrap();
+    assert_eq!(error_text(recovery::link_by_administrator(system, "nobody@example.com").await), "account not found");
+    let made = recovery::link_by_administrator(system, "Bo@example.com").await.unwrap();
     assert_eq!(made.expires_at, system.now() + TimeDelta::hours(24));
     let told = world.audit_lines(&cast.di).await;
-    assert_eq!(told.last().unwrap(), "Di created a link with which Bo can choose a new password [member Bo]");
+    assert_eq!(
+        told.last().unwrap(),
+        "The server's administrator created a link with which Bo can choose a new password [member Bo]"
+    );
     let alerts = service::notifications::bell(system, &cast.bo).await.unwrap().alerts;
     assert_eq!(alerts, 1);
     assert_eq!(sent_subjects(&world).await, ["bo@example.com: Password link created"]);
@@ -195,51 +199,12 @@ async fn admin_created_reset_link_notifies_the_member_and_is_audited() {
 }
 
 #[tokio::test]
-async fn reset_link_cannot_be_used_to_escalate_privileges() {
-    let (world, cast) = world_with_cast().await;
+async fn reset_link_that_a_member_made_no_longer_works() {
+    let (world, _) = world_with_cast().await;
     let system = &world.system;
-    let link = async |caller: &Caller, of: &Caller| recovery::link_for(system, caller, of.member).await;
-    assert!(matches!(link(&cast.bo, &cast.el).await, Err(Error::Forbidden(_))));
-    let admin = world.join(&cast.di, "gil@example.com", &["admin"]).await;
-    assert!(matches!(link(&admin, &cast.di).await, Err(Error::OwnersOnly)));
-    link(&admin, &cast.bo).await.unwrap();
-    assert_eq!(error_text(link(&admin, &admin).await), "you can change your own password in your account");
-    let token = world.token(&cast.di, &["directory.manage"]).await;
-    assert_eq!(error_text(link(&token, &cast.bo).await), "API tokens can't create password links");
-    assert!(matches!(link(&world.other_owner().await, &cast.bo).await, Err(Error::NotFound(_))));
-    world.deactivate(&cast.di, cast.cy.member).await;
-    assert!(matches!(link(&cast.di, &cast.cy).await, Err(Error::Conflict(_))));
-}
-
-#[tokio::test]
-async fn only_the_server_admin_can_reset_a_login_shared_by_organizations() {
-    let (world, cast) = world_with_cast().await;
-    let system = &world.system;
-    let made = recovery::link_for(system, &cast.di, cast.bo.member).await.unwrap();
+    let made = recovery::link_by_administrator(system, "bo@example.com").await.unwrap();
     recovery::show(system, link_secret(&made.url)).await.unwrap();
-    world.verify_email("bo@example.com").await;
-    organizations::create(system, "Branch", "bo@example.com").await.unwrap();
-    let refused = error_text(recovery::link_for(system, &cast.di, cast.bo.member).await);
-    assert!(refused.starts_with("this login also belongs to another organization"), "{refused}");
-    assert_eq!(error_text(recovery::show(system, link_secret(&made.url)).await), "password link not found");
-
-    let made = recovery::link_by_administrator(system, "Bo@example.com").await.unwrap();
-    let told = world.audit_lines(&cast.di).await;
-    let says = "The server's administrator created a link with which Bo can choose a new password [member Bo]";
-    assert_eq!(told.last().unwrap(), says);
-    recovery::reset(system, link_secret(&made.url), &password(NEW_PASSWORD)).await.unwrap();
-    login::login(system, "bo@example.com", &password(NEW_PASSWORD), CLIENT_IP).await.unwrap();
-    assert_eq!(error_text(recovery::link_by_administrator(system, "nobody@example.com").await), "account not found");
-}
-
-#[tokio::test]
-async fn reset_link_stops_working_when_its_creator_loses_permission() {
-    let (world, cast) = world_with_cast().await;
-    let system = &world.system;
-    let admin = world.join(&cast.di, "gil@example.com", &["admin"]).await;
-    let made = recovery::link_for(system, &admin, cast.bo.member).await.unwrap();
-    let body = MemberBody { org_roles: Some(vec!["member".into()]), ..MemberBody::default() };
-    directory::members::update(system, &cast.di, admin.member, body, None).await.unwrap();
+    world.execute_sql("UPDATE account_links SET made_by = (SELECT id FROM members WHERE name = 'Di')").await;
     assert_eq!(error_text(recovery::show(system, link_secret(&made.url)).await), "password link not found");
 }
 

@@ -192,10 +192,6 @@ async fn passwordless_sso_user_can_log_in_only_through_the_provider() {
     let signed = passkey.assertion_response(&challenge);
     let refused = factors::log_in(system, (&challenge, &signed), CLIENT_IP).await;
     assert_eq!(field_error(refused, "passkey"), "isn't enough for your account. Log in with Okta");
-
-    let member = login::caller(system, fi, None).await.unwrap().member;
-    let refused = recovery::link_for(system, &cast.di, member).await;
-    assert_eq!(error_text(refused), "fi logs in with Okta, and has no password to reset");
 }
 
 #[tokio::test]

@@ -67,7 +67,7 @@ fn AskAdminInstructions() -> impl IntoView {
         <div class="grid gap-4">
             <p>{t!(login.forgot_ask_admin)}</p>
             <p class="text-muted">
-                {rich!(login.forgot_no_admin, command = <Code>"countersign-server admin password-link EMAIL"</Code>)}
+                {rich!(login.forgot_command, command = <Code>"countersign-server admin password-link EMAIL"</Code>)}
             </p>
             <LinkButton href="/login">{t!(login.log_in)}</LinkButton>
         </div>

@@ -18,9 +18,6 @@ async fn new_user_becomes_a_member_who_can_only_log_in_with_the_provider() {
     scim.send("POST", "/Users", body).await.expect(201);
     assert_eq!(scim.member_names_in(FI_EMAIL, "orgRoles").await, ["member"]);
     assert!(scim.audit_log().await.contains("Okta gave Fi Ødegård access"));
-    let member = id(&scim.member(FI_EMAIL).await).parse().unwrap();
-    let link = recovery::link_for(&scim.api.state.system, &scim.api.cast.di, member).await;
-    assert_eq!(error_text(link), "Fi Ødegård logs in with Okta, and has no password to reset");
     assert_eq!(scim.log_in("fi", FI_EMAIL, &[]).await.unwrap().organization, scim.api.cast.organization);
     let refused = scim.patch_member_as_owner(FI_EMAIL, json!({ "name": "Fiona" })).await.expect(422);
     assert_eq!(refused["errors"][0]["message"], "can't change, because Okta manages it. Change it there");

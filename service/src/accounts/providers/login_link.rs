@@ -36,7 +36,7 @@ pub async fn create(system: &System, email: &str) -> Result<String, Error> {
         return Err(no_owner_error());
     }
     let now = system.now();
-    let link = AccountLink { login: login.id, email: None, created_by: None, expires_at: now + LOGIN_LINK_TTL };
+    let link = AccountLink { login: login.id, email: None, expires_at: now + LOGIN_LINK_TTL };
     account_links::replace(&tx, LinkPurpose::Login, &link, &secret::fingerprint(&secret), now).await?;
     tx.commit().await?;
     Ok(format!("{}/login/link/{secret}", system.base_url()))

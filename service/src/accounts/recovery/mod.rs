@@ -3,7 +3,7 @@
 //! | file | purpose |
 //! |---|---|
 //! | `request.rs` | email a link to a user who forgot their password |
-//! | `admin_link.rs` | create a link that an administrator gives to the user |
+//! | `admin_link.rs` | create a link that the server's administrator gives to the user |
 //! | `reset.rs` | set the new password, with either kind of link |
 //!
 //! Only the person who opens the link knows the new password.
@@ -12,7 +12,7 @@ mod admin_link;
 mod request;
 mod reset;
 
-pub use admin_link::{link_by_administrator, link_for};
+pub use admin_link::link_by_administrator;
 pub use request::request;
 pub(super) use request::{build_reset_mail, required_provider};
 pub use reset::{reset, show};

@@ -50,12 +50,7 @@ pub(in crate::accounts) async fn build_reset_mail(
         return Ok(Some((login, AccountEmail::NoPassword { provider })));
     }
     let (secret, now) = (secret::random(), system.now());
-    let link = AccountLink {
-        login: login.id,
-        email: Some(email.to_owned()),
-        created_by: None,
-        expires_at: now + EMAILED_LINK_TTL,
-    };
+    let link = AccountLink { login: login.id, email: Some(email.to_owned()), expires_at: now + EMAILED_LINK_TTL };
     account_links::insert(tx, LinkPurpose::Password, &link, &secret::fingerprint(&secret), now).await?;
     let url = reset_url(system, &secret);
     Ok(Some((login, AccountEmail::PasswordReset { url })))

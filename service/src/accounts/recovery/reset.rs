@@ -1,6 +1,5 @@
 //! Sets a new password through a reset link.
 
-use super::admin_link;
 use crate::accounts::password;
 use crate::store::Tx;
 use crate::store::identity::account_links::{self, AccountLink, LinkPurpose};
@@ -55,11 +54,6 @@ async fn find_valid_link(tx: &Tx, system: &System, secret: &str) -> Result<(Acco
     let login = logins::find(tx, link.login).await?.ok_or_else(not_found)?;
     let has_address_changed = link.email.as_ref().is_some_and(|email| *email != login.email);
     if has_address_changed {
-        return Err(not_found());
-    }
-    if let Some(creator) = link.created_by
-        && !admin_link::is_creator_still_authorized(tx, system, creator, &login).await?
-    {
         return Err(not_found());
     }
     Ok((link, login))

@@ -34,8 +34,6 @@ pub struct AccountLink {
     pub login: LoginId,
     /// The address that the link was mailed to. `None` if someone hands the link over instead.
     pub email: Option<String>,
-    /// The member who created the link for someone else.
-    pub created_by: Option<MemberId>,
     pub expires_at: Timestamp,
 }
 
@@ -52,7 +50,7 @@ pub async fn insert(
         purpose: Set(purpose.key().to_owned()),
         secret_hash: Set(hash.to_owned()),
         email: Set(link.email.clone()),
-        made_by: Set(link.created_by.map(|id| id.0)),
+        made_by: Set(None),
         created_at: Set(now),
         expires_at: Set(link.expires_at),
     };
@@ -78,11 +76,12 @@ pub async fn find(tx: &Tx, purpose: LinkPurpose, hash: &str, now: Timestamp) -> 
     let query = account_links::Entity::find()
         .filter(C::SecretHash.eq(hash))
         .filter(C::Purpose.eq(purpose.key()))
+        // A link that a member made for a colleague would let them approve as that colleague.
+        .filter(C::MadeBy.is_null())
         .filter(C::ExpiresAt.gt(now));
     Ok(query.one(&**tx).await?.map(|row| AccountLink {
         login: LoginId(row.login_id),
         email: row.email,
-        created_by: row.made_by.map(MemberId),
         expires_at: row.expires_at,
     }))
 }

@@ -7,7 +7,9 @@ use crate::support::changes::Approved;
 use crate::support::changes::over_rest;
 use crate::support::{PASSWORD, SampleOrganization, World, link_secret, world_with_cast};
 use chrono::TimeDelta;
+use governance::event::{Event, EventDetail};
 use governance::ids::{BindingId, EnvironmentId, MemberId, RequestId, TemplateId};
+use governance::reporting::evidence::Evidence;
 use governance::reporting::report::{Report, ReportFormat, Selection};
 use serde_json::{Value, json};
 use service::accounts::{invitations, login};
@@ -15,6 +17,7 @@ use service::directory::{environments, members};
 use service::page::PageRequest;
 use service::policies::ChangeReason;
 use service::policies::files::{self, ApplyOptions};
+use service::store::audit::events;
 use service::{Caller, System, audit, bindings, notifications, policies, requests, service_accounts, tokens};
 
 pub(super) struct Company {
@@ -92,6 +95,25 @@ impl Company {
             .approved(system, di)
             .await
             .unwrap();
+    }
+
+    /// Records that Di made a password link for a member, as logs of earlier releases can.
+    pub async fn record_password_link(&self, member: &Caller) {
+        let mut evidence = Evidence::default();
+        evidence.create_password_link(member.member);
+        let event = Event {
+            at: self.system().now(),
+            actor: self.cast.di.actor(),
+            request: None,
+            session: None,
+            target: None,
+            subject: format!("member {}", member.name),
+            concerns: Some(member.member),
+            detail: EventDetail::PasswordLinkCreated { name: member.name.clone(), by_administrator: false },
+        };
+        let tx = self.system().store.write().await.unwrap();
+        events::append_with_evidence(&tx, self.cast.organization, &[event], vec![evidence]).await.unwrap();
+        tx.commit().await.unwrap();
     }
 
     pub async fn invite(&self, name: &str, email: &str, team: &str) -> Caller {

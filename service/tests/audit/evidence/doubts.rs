@@ -150,7 +150,7 @@ async fn password_link_of_the_requester_is_in_doubt_as_the_first_approval() {
     let company = Company::with_sre_policy().await;
     let di = &company.cast.di;
     let gus = company.invite("Gus", "gus@example.com", "SRE").await;
-    recovery::link_for(company.system(), di, gus.member).await.unwrap();
+    company.record_password_link(&gus).await;
     company.deploy(di, "api/production", &[&gus]).await;
 
     company.assert_only_change_in_doubt("Di created a password link for Gus").await;
@@ -163,7 +163,7 @@ async fn doubt_comes_before_an_older_routine_right_in_the_terminal_too() {
     let cast = &company.cast;
     let gus = company.invite("Gus", "gus@example.com", "SRE").await;
     company.deploy(&cast.di, "api/production", &[&gus]).await;
-    recovery::link_for(company.system(), &cast.di, cast.ana.member).await.unwrap();
+    company.record_password_link(&cast.ana).await;
     company.deploy(&cast.di, "api/production", &[&cast.ana]).await;
 
     let report = company.report(|_| {}).await;
@@ -195,7 +195,7 @@ async fn newer_routine_right_hides_no_doubt() {
 
     let company = Company::with_sre_policy().await;
     let cast = &company.cast;
-    recovery::link_for(company.system(), &cast.di, cast.el.member).await.unwrap();
+    company.record_password_link(&cast.el).await;
     company.edit_member(cast.el.member, json!({ "teams": ["SRE"] })).await;
     company.deploy(&cast.di, "api/production", &[&cast.el]).await;
     company.assert_only_change_in_doubt("Di created a password link for El").await;

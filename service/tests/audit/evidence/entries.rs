@@ -89,7 +89,7 @@ async fn ordinary_quarter_needs_little_attention_and_three_planted_changes_come_
                 company.revoke_token(&pipeline).await;
                 pipeline = company.create_token(pipeline.member).await;
             }
-            10 => _ = recovery::link_for(system, di, cast.bo.member).await.unwrap(),
+            10 => company.record_password_link(&cast.bo).await,
             _ => {}
         }
         let requester = if week == 7 { &cast.el } else { di };

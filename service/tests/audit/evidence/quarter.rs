@@ -87,7 +87,7 @@ async fn ordinary_quarter_is_green_and_seven_planted_ways_are_its_only_exception
     let own_pipeline = company.create_pipeline("Quiet").await;
     company.deploy_as(&own_pipeline, Some("el@example.com"), "api/production", &[di]).await;
 
-    recovery::link_for(system, di, cast.bo.member).await.unwrap();
+    company.record_password_link(&cast.bo).await;
     company.deploy(di, "api/production", &[&cast.bo]).await;
 
     company.edit_environment(search_production, json!({ "name": "production", "labels": {} })).await;

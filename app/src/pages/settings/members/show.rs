@@ -28,7 +28,7 @@ use crate::form::FormHandle;
 use crate::kit::{Button, Card, ErrorSummary, Field, Form, Glyph, LinkButton, TextInput, Variant};
 use crate::moment::Moment;
 use crate::server_functions::delegations::EndDelegation;
-use crate::server_functions::members::{CreatePasswordLink, ReactivateMember, UpdateMember};
+use crate::server_functions::members::{ReactivateMember, UpdateMember};
 use crate::session::{Viewer, has_passwords, system, viewer};
 use crate::{AppError, form, page};
 
@@ -134,12 +134,6 @@ view! { <Card title=t!(projects.caption) description=t!(projects.of_member)><Lin
     });
     let erase = (can_erase(&viewer, &member) && !erased).then(|| view! { <EraseCard member=member.clone() /> });
     let can_manage_login = can_deactivate(&viewer, &member) && !erased;
-    let password = (can_manage_login && member.active && has_passwords())
-        .then(|| view! { <PasswordCard id=member.id.to_string() /> });
-    let link = form::secret().map(|secret| {
-        let text = t!(members.link_text, name = member.name);
-        view! { <OneTimeSecretCard title=t!(members.link_title) text secret copy=t!(members.copy_link) /> }
-    });
     // A duplicate can be reactivated only by replacing the member that it duplicates.
     let can_toggle = can_manage_login && (member.active || counted.is_none());
     let duplicate =
@@ -152,14 +146,12 @@ view! { <Card title=t!(projects.caption) description=t!(projects.of_member)><Lin
         <SettingsFrame viewer section=SettingsSection::Members title=member.name.clone() badges=Some(badges.into_any())>
             <ErrorSummary title=t!(members.not_reactivated) errors={form::state_for::<ReactivateMember>().problems(&[])} />
             <ErrorSummary title=t!(members.delegation_not_ended) errors={form::state_for::<EndDelegation>().problems(&[])} />
-            {link}
             <SeenTokens tokens=seen_tokens can_rotate />
             <MemberFacts member verified moment />
             {duplicate}
             {projects}
             {delegations}
             {edit}
-            {password}
             {activity}
             {self_deactivation_notice}
             {erase}
@@ -210,25 +202,6 @@ fn EditCard(
                 <ManagedFields provider managed_names=what hidden_fields=kept />
                 <ConfirmImpact impact=form.impact() />
                 <div class="actions"><Button variant=Variant::Primary>{t!(members.save)}</Button></div>
-            </Form>
-        </Card>
-    }
-}
-
-/// Creates a password reset link for a member who forgot their password.
-#[component]
-fn PasswordCard(id: String) -> impl IntoView {
-    view! {
-        <Card title=t!(members.reset_title)>
-            <Form action={form::action::<CreatePasswordLink>()}>
-                <ErrorSummary title=t!(members.link_not_created) errors={form::state_for::<CreatePasswordLink>().problems(&[])} />
-                <input type="hidden" name="id" value=id />
-                <div class="flex flex-wrap items-center justify-between gap-3">
-                    <p class="flex-1 basis-64 text-muted">
-                        {t!(members.reset_text)}
-                    </p>
-                    <Button icon=Glyph::KeyRound>{t!(members.create_link)}</Button>
-                </div>
             </Form>
         </Card>
     }

@@ -57,7 +57,7 @@ export class IssuingSite {
     await rest.post("/policy-bindings", { policy: this.protection.policy, environment: "api/staging" });
     this.ci = await startIssuer();
     this.account = (await rest.post("/service-accounts", { name: "Deployments", scopes: ["requests.open", "requests.read", "requests.claim"] })).id;
-    await rest.post(`/service-accounts/${this.account}/pipelines`, { host: "github", issuer: this.ci.url, repository: "acme/api" });
+    await rest.post(`/service-accounts/${this.account}/pipelines`, { host: "github", issuer: this.ci.url, repository: "acme/api", branch: "" });
   }
 
   /** Returns the texts that the page gives for a system, to paste for production. */

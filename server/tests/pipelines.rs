@@ -283,19 +283,26 @@ async fn pull_request_job_does_not_match_a_branch_restriction() {
     let site = site_trusting_issuer(&issuer.url).await;
     let refused = exchange_error(&site, &issuer, json!({ "event_name": "pull_request_target" })).await;
     assert!(refused.is_some_and(|why| why.contains("for a pull request")));
-    trust_pipeline(&site, &issuer, json!({ "host": "github", "repository": "acme/shop" })).await;
+    trust_pipeline(
+        &site,
+        &issuer,
+        json!({ "host": "github", "branch": "", "repository": "acme/shop", "allowOutsideEvents": true }),
+    )
+    .await;
     assert_eq!(exchange_error(&site, &issuer, json!({ "event_name": "pull_request_target" })).await, None);
 }
 
 #[tokio::test]
-async fn events_that_outsiders_can_trigger_are_trusted_unless_the_pipeline_disallows_them() {
+async fn other_branches_and_events_that_outsiders_can_trigger_are_refused_by_default() {
     let issuer = start_mock_issuer().await;
     let site = site_trusting_issuer(&issuer.url).await;
-    trust_pipeline(&site, &issuer, json!({ "host": "github", "repository": "acme/old" })).await;
-    trust_pipeline(&site, &issuer, json!({ "host": "github", "repository": "acme/new", "allowOutsideEvents": false }))
+    trust_pipeline(&site, &issuer, json!({ "host": "github", "repository": "acme/old", "allowOutsideEvents": true }))
         .await;
+    trust_pipeline(&site, &issuer, json!({ "host": "github", "repository": "acme/new" })).await;
+    let on_branch = json!({ "repository": "acme/new", "ref": "refs/heads/try" });
+    assert!(exchange_error(&site, &issuer, on_branch).await.is_some());
+
     for (repository, event, is_trusted) in [
-        ("acme/shop", "workflow_run", true),
         ("acme/old", "issue_comment", true),
         ("acme/new", "workflow_run", false),
         ("acme/new", "issue_comment", false),
@@ -312,7 +319,7 @@ async fn events_that_outsiders_can_trigger_are_trusted_unless_the_pipeline_disal
 async fn code_host_name_with_a_new_id_is_refused_until_an_admin_resets_it() {
     let issuer = start_mock_issuer().await;
     let site = site_trusting_issuer(&issuer.url).await;
-    let di = trust_pipeline(&site, &issuer, json!({ "host": "gitlab", "repository": "shop/*" })).await;
+    let di = trust_pipeline(&site, &issuer, json!({ "host": "gitlab", "branch": "", "repository": "shop/*" })).await;
     let github = |owner: &str, actor: &str| json!({ "repository_owner_id": owner, "actor_id": actor });
     let gitlab = |project: &str, namespace: u32| json!({ "repository": null, "project_path": project, "namespace_id": namespace.to_string() });
     for (claims, changed) in [
@@ -348,8 +355,12 @@ async fn code_host_name_with_a_new_id_is_refused_until_an_admin_resets_it() {
 async fn github_ignores_the_case_of_environments() {
     let issuer = start_mock_issuer().await;
     let site = site_trusting_issuer(&issuer.url).await;
-    trust_pipeline(&site, &issuer, json!({ "host": "github", "repository": "acme/web", "environment": "Production" }))
-        .await;
+    trust_pipeline(
+        &site,
+        &issuer,
+        json!({ "host": "github", "branch": "", "repository": "acme/web", "environment": "Production" }),
+    )
+    .await;
     let claims = json!({ "repository": "acme/web", "environment": "production" });
     assert_eq!(exchange_error(&site, &issuer, claims).await, None);
 }

@@ -22,7 +22,7 @@ pub use job::{
 };
 pub use origin::{Origin, RunClaims};
 pub use rerun::{JobLink, Rerun, RerunFailure, RerunPost};
-pub use trust_body::TrustedPipelineBody;
+pub use trust_body::{DEFAULT_BRANCH, TrustedPipelineBody};
 
 use crate::organization::people::CodeHost;
 use crate::support::glob::matches_glob;
@@ -138,7 +138,7 @@ mod tests {
             host,
             issuer: None,
             repository: repository.into(),
-            branch: branch.map(str::to_owned),
+            branch: Some(branch.unwrap_or_default().to_owned()),
             environment: environment.map(str::to_owned),
             allow_outside_events: None,
             allow_merge_queue: false,
@@ -249,8 +249,19 @@ mod tests {
     }
 
     #[test]
+    fn repository_can_be_its_url_at_the_host() {
+        for (host, url) in [
+            (CodeHost::GitHub, "https://github.com/acme/shop.git"),
+            (CodeHost::GitHub, "https://github.com/acme/shop/"),
+            (CodeHost::GitLab, "https://gitlab.com/acme/shop"),
+        ] {
+            assert_eq!(pipeline(host, url, None, None).repository, "acme/shop", "{url}");
+        }
+    }
+
+    #[test]
     fn repository_pattern_must_name_an_exact_owner() {
-        for repository in ["shop", "*/shop", "a*/shop", "/shop", "acme/"] {
+        for repository in ["shop", "*/shop", "a*/shop", "/shop", "acme/", "https://gitlab.com/acme/shop"] {
             let body = TrustedPipelineBody {
                 host: CodeHost::GitHub,
                 issuer: None,

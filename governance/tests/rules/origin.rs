@@ -12,7 +12,7 @@ fn origin(host: CodeHost, issuer: Option<&str>, mut claims: Value) -> Option<Ori
         host,
         issuer,
         repository,
-        branch: None,
+        branch: Some(String::new()),
         environment: None,
         allow_outside_events: None,
         allow_merge_queue: false,

@@ -49,6 +49,9 @@ pub enum SignOnConfigError {
     /// Two providers have the same name or issuer.
     #[error("{}", t!(settings.provider_twice, name = .0))]
     DuplicateProvider(String),
+    /// One of several providers could log in as the people of the others.
+    #[error("{}", t!(settings.provider_without_domains, name = .0))]
+    NoEmailDomains(String),
     /// A provider's name has no characters that can be used in its login URL.
     #[error("{}", t!(settings.provider_without_name))]
     InvalidName,
@@ -80,7 +83,11 @@ pub(super) fn load_providers(settings: &SingleSignOnConfig) -> Result<Vec<Provid
             return Err(SignOnConfigError::DuplicateProvider(provider.name.clone()));
         }
     }
-    Ok(providers)
+
+    match providers.iter().find(|provider| providers.len() > 1 && provider.email_domains.is_empty()) {
+        Some(provider) => Err(SignOnConfigError::NoEmailDomains(provider.name.clone())),
+        None => Ok(providers),
+    }
 }
 
 fn provider_from_flags(settings: &SingleSignOnConfig) -> Result<Option<ProviderSettings>, SignOnConfigError> {
@@ -193,13 +200,25 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("providers.json");
         let entry = |name: &str, issuer: &str| {
-            format!(r#"{{ "name": "{name}", "issuer": "{issuer}", "clientId": "id", "clientSecret": "secret" }}"#)
+            format!(
+                r#"{{ "name": "{name}", "issuer": "{issuer}", "clientId": "id", "clientSecret": "secret", "emailDomains": ["b.example"] }}"#
+            )
         };
         let with = |entries: &[String]| {
             std::fs::write(&file, format!("[{}]", entries.join(","))).unwrap();
             load_with_flags(
-                &[&PROVIDER_FLAGS[..], &["--oidc-name", "Okta", "--oidc-providers-file", file.to_str().unwrap()]]
-                    .concat(),
+                &[
+                    &PROVIDER_FLAGS[..],
+                    &[
+                        "--oidc-name",
+                        "Okta",
+                        "--oidc-email-domains",
+                        "acme.com",
+                        "--oidc-providers-file",
+                        file.to_str().unwrap(),
+                    ],
+                ]
+                .concat(),
             )
         };
         let google = entry("Google", "https://accounts.google.com");
@@ -209,6 +228,8 @@ mod tests {
         for again in [entry("okta", "https://other.example"), entry("Other", "https://acme.okta.com")] {
             assert!(with(&[google.clone(), again]).unwrap_err().starts_with("two providers"));
         }
+        let unlimited = google.replace(r#"["b.example"]"#, "[]");
+        assert!(with(&[unlimited]).unwrap_err().starts_with("Google could log in as the people"));
         assert!(with(&["{}".to_owned()]).unwrap_err().contains("missing field `name`"));
     }
 }

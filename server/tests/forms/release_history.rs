@@ -13,7 +13,7 @@ async fn acme_with_pipeline() -> Installation {
     acme.protect_production(one_approval()).await;
     let account = json!({ "name": "Deployments", "scopes": ["requests.open", "requests.read"] });
     let account = acme.create("/service-accounts", account).await;
-    let trust = json!({ "host": "gitlab", "repository": "acme/api" });
+    let trust = json!({ "host": "gitlab", "branch": "", "repository": "acme/api" });
     acme.owner().await.rest().post(&format!("/service-accounts/{account}/pipelines"), trust).await;
     acme
 }

@@ -81,8 +81,9 @@ impl Scene {
         let scopes = ["requests.open", "requests.read", "requests.claim"];
         let account = acme.create("/service-accounts", json!({ "name": "Deployments", "scopes": scopes })).await;
         let pipelines = format!("/service-accounts/{account}/pipelines");
-        let trust =
-            acme.create(&pipelines, json!({ "host": code_host, "issuer": issuer, "repository": "acme/api" })).await;
+        let trust = acme
+            .create(&pipelines, json!({ "host": code_host, "branch": "", "issuer": issuer, "repository": "acme/api" }))
+            .await;
         acme.owner().await.rest().put("/code-host-names", json!({ "github": "octocat" })).await;
         Self { acme, host, issuer, recipe_page: format!("/settings{pipelines}/{trust}") }
     }

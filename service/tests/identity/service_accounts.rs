@@ -221,7 +221,7 @@ async fn creating_a_service_account_needs_permission_and_cannot_widen_scopes() {
 }
 
 fn github_pipeline_body(repository: &str, branch: Option<&str>) -> TrustedPipelineBody {
-    let branch = branch.map(str::to_owned);
+    let branch = Some(branch.unwrap_or_default().to_owned());
     TrustedPipelineBody {
         host: CodeHost::GitHub,
         issuer: None,

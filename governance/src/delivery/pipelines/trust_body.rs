@@ -16,16 +16,17 @@ pub struct TrustedPipelineBody {
     /// `https://github.example.com/_services/token`. Defaults to the issuer of github.com or gitlab.com.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub issuer: Option<String>,
-    /// The repository with its owner, such as `acme/shop` or `acme/*`.
+    /// The repository with its owner, such as `acme/shop` or `acme/*`, or its URL at the host.
     pub repository: String,
-    /// The branch, such as `main` or `release/*`. For a tag, use `refs/tags/` and its name. Omit to match any.
+    /// The branch, such as `main` or `release/*`. For a tag, use `refs/tags/` and its name. Defaults to `main`.
+    /// An empty text matches every branch, tag and pull request.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub branch: Option<String>,
     /// The deployment environment's name in GitHub or GitLab. Omit to match jobs with any environment or none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub environment: Option<String>,
     /// GitHub only. Whether to trust jobs triggered by events that outsiders can cause, such as `workflow_run` and
-    /// `issue_comment`. Those jobs run on the default branch. Defaults to true, but false is safer.
+    /// `issue_comment`. Those jobs run on the default branch. Defaults to false.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allow_outside_events: Option<bool>,
     /// GitHub only. Whether a job that the merge queue started can name its requester, which nothing proves.
@@ -37,6 +38,7 @@ pub struct TrustedPipelineBody {
     pub bots: Vec<String>,
 }
 
+pub const DEFAULT_BRANCH: &str = "main";
 const MAX_PATTERN_CHARS: usize = 255;
 const MAX_BOTS: usize = 10;
 const MAX_BOT_NAME_CHARS: usize = 255;
@@ -47,26 +49,33 @@ impl TrustedPipelineBody {
         let given =
             |text: &Option<String>| text.as_deref().map(str::trim).filter(|text| !text.is_empty()).map(str::to_owned);
         let mut errors = FieldErrors::default();
+        let issuer = given(&self.issuer).map(|issuer| issuer.trim_end_matches('/').to_owned());
+        let issuer = issuer.unwrap_or_else(|| self.host.issuer().to_owned());
+
         let repository = required_line(&mut errors, "repository", &self.repository, MAX_PATTERN_CHARS);
+        let repository = path_at_host(&repository, &issuer).to_owned();
         // The owner must be exact, because anyone can create a repository with any name.
         let owner = repository.split_once('/').filter(|(owner, name)| !owner.is_empty() && !name.is_empty());
-        if errors.is_empty() && owner.is_none_or(|(owner, _)| owner.contains('*')) {
+        if errors.is_empty() && owner.is_none_or(|(owner, _)| owner.contains(['*', ':'])) {
             errors.add("repository", t!(people.repository_needs_owner));
         }
-        let (branch, environment) = (given(&self.branch), given(&self.environment));
+
+        let branch = if self.branch.is_none() { Some(DEFAULT_BRANCH.to_owned()) } else { given(&self.branch) };
+        let environment = given(&self.environment);
         for (field, text) in [("branch", &branch), ("environment", &environment)] {
             if let Some(text) = text {
                 required_line(&mut errors, field, text, MAX_PATTERN_CHARS);
             }
         }
-        let issuer = given(&self.issuer).map(|issuer| issuer.trim_end_matches('/').to_owned());
+
+        let refuses_outsiders = self.host == CodeHost::GitHub && self.allow_outside_events != Some(true);
         errors.or(TrustedPipeline {
             host: self.host,
-            issuer: issuer.unwrap_or_else(|| self.host.issuer().to_owned()),
+            issuer,
             repository,
             branch,
             environment,
-            allow_outside_events: self.allow_outside_events.filter(|allow| !allow && self.host == CodeHost::GitHub),
+            allow_outside_events: refuses_outsiders.then_some(false),
         })
     }
 
@@ -92,4 +101,14 @@ impl TrustedPipelineBody {
         }
         Ok(names)
     }
+}
+
+/// Turns a repository's URL at the issuer's host into its path. Any other text stays as it is.
+fn path_at_host<'a>(text: &'a str, issuer: &str) -> &'a str {
+    let site = match issuer.starts_with(CodeHost::GitHub.issuer()) {
+        true => "https://github.com",
+        false => issuer.trim_end_matches("/_services/token"),
+    };
+    let path = text.strip_prefix(site).and_then(|rest| rest.strip_prefix('/'));
+    path.map_or(text, |path| path.trim_end_matches('/').trim_end_matches(".git"))
 }

@@ -62,7 +62,7 @@ impl Scene {
         let scopes = ["requests.open", "requests.read", "requests.claim"];
         let account = body(json!({ "name": "Deployments", "scopes": scopes }));
         let account = service_accounts::create(system, di, account, &[], None).await.unwrap().id.into();
-        let pipeline = body(json!({ "host": "github", "repository": "acme/*" }));
+        let pipeline = body(json!({ "host": "github", "branch": "", "repository": "acme/*" }));
         service_accounts::trust(system, di, account, pipeline, None).await.unwrap();
         code_hosts::set(system, &cast.cy, &body(json!({ "github": "octocat" }))).await.unwrap();
         let mut scene = Self { world, cast, account };

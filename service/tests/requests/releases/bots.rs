@@ -11,7 +11,7 @@ const BOT: &str = "renovate[bot]";
 
 pub(super) async fn list_bot(scene: &Releases) {
     let account = scene.start_job(json!({})).await.caller.member;
-    let trust = body(json!({ "host": "github", "repository": "acme/shop", "bots": [BOT] }));
+    let trust = body(json!({ "host": "github", "branch": "", "repository": "acme/shop", "bots": [BOT] }));
     service_accounts::trust(scene.system(), &scene.cast.di, account, trust, None).await.unwrap();
 }
 
@@ -84,7 +84,7 @@ async fn listed_bots_change_in_the_merge_queue_counts_as_that_bots() {
     };
     assert!(refusal(merge(BOT).await).contains("Let the merge queue name the requester"));
     let account = scene.start_job(json!({})).await.caller.member;
-    let trust = body(json!({ "host": "github", "repository": "acme/shop", "allowMergeQueue": true }));
+    let trust = body(json!({ "host": "github", "branch": "", "repository": "acme/shop", "allowMergeQueue": true }));
     service_accounts::trust(scene.system(), &scene.cast.di, account, trust, None).await.unwrap();
 
     assert_eq!(merge(BOT).await.unwrap().requester.name, "Deployments");

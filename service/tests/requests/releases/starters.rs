@@ -110,7 +110,7 @@ async fn only_the_merge_queue_names_a_requester_and_only_if_its_trust_and_the_po
         };
         assert_refused(name_bo("github-merge-queue[bot]").await, "Let the merge queue name the requester");
         let account = scene.start_job(json!({})).await.caller.member;
-        let trust = body(json!({ "host": "github", "repository": "acme/shop", "allowMergeQueue": true }));
+        let trust = body(json!({ "host": "github", "branch": "", "repository": "acme/shop", "allowMergeQueue": true }));
         service_accounts::trust(scene.system(), &scene.cast.di, account, trust, None).await.unwrap();
         for actor in ["octocat", "dependabot[bot]"] {
             assert_refused(name_bo(actor).await, "differs from the job's ID token");
@@ -128,7 +128,7 @@ async fn only_the_merge_queue_names_a_requester_and_only_if_its_trust_and_the_po
 async fn job_without_the_trusted_environment_learns_which_it_needs() {
     let scene = Releases::new().await.at_github().await;
     let account = scene.start_job(json!({})).await.caller.member;
-    let trust = body(json!({ "host": "github", "repository": "acme/bank", "environment": "live" }));
+    let trust = body(json!({ "host": "github", "branch": "", "repository": "acme/bank", "environment": "live" }));
     service_accounts::trust(scene.system(), &scene.cast.di, account, trust, None).await.unwrap();
     assert_refused(scene.try_job(json!({ "repository": "acme/bank" })).await, "only in the environment live");
 }

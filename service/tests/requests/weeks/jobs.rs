@@ -17,7 +17,7 @@ pub const ACCOUNT: &str = "Deployments";
 pub async fn trust_pipeline(system: &System, cast: &SampleOrganization) {
     let account = body(json!({ "name": ACCOUNT, "scopes": ["requests.open", "requests.read"] }));
     let account = service_accounts::create(system, &cast.di, account, &[], None).await.unwrap();
-    let pipeline = body(json!({ "host": "github", "repository": "acme/shop" }));
+    let pipeline = body(json!({ "host": "github", "branch": "", "repository": "acme/shop" }));
     service_accounts::trust(system, &cast.di, account.id.into(), pipeline, None).await.unwrap();
     code_hosts::set(system, &cast.el, &body(json!({ "github": "el" }))).await.unwrap();
 }

@@ -1,5 +1,6 @@
 //! `/settings/service-accounts/{id}`: one service account.
 
+use governance::delivery::pipelines::DEFAULT_BRANCH;
 use governance::ids::MemberId;
 use governance::wire::Ref;
 use governance::wire::directory::{TokenScope, TokenView};
@@ -181,7 +182,7 @@ fn NewPipeline(account: String, first: bool) -> impl IntoView {
                             hint=t!(service_accounts.branch_hint)
                             error=form.error("branch")
                         >
-                            <TextInput value=form.value("branch", "") placeholder="main" autocomplete="off" mono=true />
+                            <TextInput value=form.value("branch", DEFAULT_BRANCH) autocomplete="off" mono=true />
                         </Field>
                         <Field
                             name="environment"

@@ -35,7 +35,7 @@ impl Scene {
         let fake = Arc::<FakeHost>::default();
         releases.world.system = releases.world.system.clone().with_code_hosts(fake.clone());
         let account = releases.start_job(json!({})).await.caller.member;
-        let trust = body(json!({ "host": "gitlab", "repository": "acme/shop" }));
+        let trust = body(json!({ "host": "gitlab", "branch": "", "repository": "acme/shop" }));
         service_accounts::trust(releases.system(), &releases.cast.di, account, trust, None).await.unwrap();
         Self { releases, host, fake }
     }

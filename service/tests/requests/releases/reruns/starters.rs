@@ -128,7 +128,7 @@ async fn starter_stays_unknown_at_gitlab_if_two_peoples_jobs_were_rerun() {
 async fn retry_of_a_bots_job_continues_its_request_at_gitlab_although_only_a_newer_trust_lists_the_bot() {
     let scene = Scene::new(CodeHost::GitLab).await;
     let account = scene.job(50, json!({})).await.caller.member;
-    let trust = body(json!({ "host": "gitlab", "repository": "acme/shop", "bots": ["renovate"] }));
+    let trust = body(json!({ "host": "gitlab", "branch": "", "repository": "acme/shop", "bots": ["renovate"] }));
     service::service_accounts::trust(scene.system(), &scene.releases.cast.di, account, trust, None).await.unwrap();
     scene.fake.state().jobs.push(HostJob::new(1, "deploy".into(), 1, JobStatus::Failed));
     let by_bot = scene.job(1, json!({ "user_login": "renovate", "user_email": "renovate@example.com" })).await;
@@ -144,7 +144,7 @@ async fn retry_of_a_bots_job_continues_its_request_at_gitlab_although_only_a_new
 async fn next_child_pipeline_inherits_the_starter_only_for_one_persons_project_and_commit() {
     let scene = Scene::new(CodeHost::GitLab).await;
     let account = scene.job(50, json!({})).await.caller.member;
-    let trust = body(json!({ "host": "gitlab", "repository": "acme/fork" }));
+    let trust = body(json!({ "host": "gitlab", "branch": "", "repository": "acme/fork" }));
     service::service_accounts::trust(scene.system(), &scene.releases.cast.di, account, trust, None).await.unwrap();
     let rerun = async |id: u64, email: &str| {
         scene.fake.state().jobs.push(HostJob::new(id, id.to_string(), 1, JobStatus::Failed));

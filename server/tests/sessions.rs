@@ -208,3 +208,32 @@ fn public_origin_has_no_path() {
     assert_eq!(config(&["--public-url", "https://a.example/sign/"]).public_origin(), "https://a.example");
     assert_eq!(config(&["--listen", "127.0.0.1:4000"]).public_origin(), "http://127.0.0.1:4000");
 }
+
+#[tokio::test]
+async fn session_of_a_deactivated_member_never_reaches_the_organization_again() {
+    for has_other_organization in [false, true] {
+        let site = crate::site::site().await;
+        let owner = site.owner().await;
+        let bo = site.join(&owner, "bo@example.com").await.member;
+        if has_other_organization {
+            site.verify("bo@example.com").await;
+            organizations::create(&site.system, "Branch", "bo@example.com").await.unwrap();
+        }
+        let browser = site.signed_in("bo@example.com").await;
+        let set_active = async |active| {
+            let body = governance::wire::directory::MemberBody { active: Some(active), ..Default::default() };
+            directory::members::update(&site.system, &owner, bo, body, None).await.unwrap();
+        };
+
+        set_active(false).await;
+        assert_eq!(current_organization(&browser).await.as_deref(), has_other_organization.then_some("Branch"));
+        let fields = [("oldPassword", PASSWORD), ("newPassword", "another long one")];
+        if !has_other_organization {
+            browser.post("/forms/accounts/change-password").form(&fields).await;
+        }
+
+        set_active(true).await;
+        assert_eq!(current_organization(&browser).await, None);
+        assert_eq!(current_organization(&site.signed_in("bo@example.com").await).await.as_deref(), Some("Acme"));
+    }
+}

@@ -150,6 +150,9 @@ pub(super) async fn apply_roster_change(
         for detail in change_events(before, after, roster) {
             events::record(tx, system, caller, t!(subjects.member, name = after.name), detail).await?;
         }
+        if before.active != after.active {
+            lost_rights::end_logins(tx, after.id).await?;
+        }
         if before.active && !after.active {
             delegations::end_all_for_member(tx, system, caller.organization, caller.actor(), after.id, roster).await?;
         } else if after.active && !before.active {

@@ -9,6 +9,7 @@ use crate::accounts::email;
 use crate::accounts::providers::groups::MemberSync;
 use crate::accounts::providers::{Identity, duplicates};
 use crate::directory::grants;
+use crate::directory::lost_rights;
 use crate::store::Tx;
 use crate::store::audit::events;
 use crate::store::identity::logins::Login;
@@ -59,6 +60,7 @@ pub(super) async fn sync_user(
     let mut desired = member.clone();
     if !member.active && before.deactivated && !removals::is_deactivated(sync.tx, member.id).await? {
         members::update(sync.tx, member.id, &member.name, true).await?;
+        lost_rights::end_logins(sync.tx, member.id).await?;
         sync.log_change(&member.name, t!(single_sign_on.restored_access, name = member.name)).await?;
         sync.log(&member.name, EventDetail::MemberReactivated).await?;
         // Only owners can grant the owner role, so reactivation doesn't restore it.

@@ -3,6 +3,7 @@
 use crate::accounts::providers::duplicates;
 use crate::accounts::providers::groups::{self, MemberSync};
 use crate::directory::grants;
+use crate::directory::lost_rights;
 use crate::store::audit::events;
 use crate::store::identity::scim::removals;
 use crate::store::identity::{account_links, logins, sessions, tokens};
@@ -67,14 +68,7 @@ pub(super) async fn deactivate(sync: MemberSync<'_>, member: &Member) -> Result<
         delegations::end_all_for_member(tx, system, organization, Actor::System, *id, roster).await?;
     }
     revoke_credentials(sync, *id).await?;
-    // A browser session serves all of a login's organizations, and can no longer open this one. So delete sessions only
-    // if the login has no active membership left.
-    let login = logins::for_member(tx, *id).await?.id;
-    if members::memberships(tx, login).await?.is_empty() {
-        sessions::delete_all_for_login(tx, login, None).await?;
-        account_links::delete_for_login(tx, login).await?;
-    }
-    Ok(())
+    lost_rights::end_logins(tx, *id).await
 }
 
 /// Ends the sessions, API tokens and Slack link of the last owner, who can't be deactivated, and records the attempt.

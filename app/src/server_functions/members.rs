@@ -5,7 +5,6 @@ use governance::payloads::payload::Digest;
 use governance::wire::directory::MemberBody;
 use governance::wire::privacy::ErasureBody;
 use leptos::prelude::*;
-use service::accounts::recovery;
 use service::directory::{duplicates, erasure, members};
 
 use crate::session::{caller, system};

@@ -8,7 +8,6 @@ use governance::wire::directory::{MemberBody, MemberView};
 use governance::wire::privacy::ErasureBody;
 use serde::Deserialize;
 use service::System;
-use service::accounts::recovery;
 use service::directory::{duplicates, erasure, members};
 use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;

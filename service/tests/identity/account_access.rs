@@ -7,13 +7,13 @@ use crate::support::{
 use chrono::TimeDelta;
 use governance::Timestamp;
 use governance::ids::LoginId;
-use governance::wire::directory::{AcceptBody, InvitationBody, MemberBody};
+use governance::wire::directory::{AcceptBody, InvitationBody};
 use messages::mail::SmtpOutcome;
 use service::accounts::browsers::{self, Browser};
 use service::accounts::sessions::Record;
-use service::accounts::{email, invitations, is_verified, login, organizations, recovery, sessions};
+use service::accounts::{email, invitations, is_verified, login, recovery, sessions};
 use service::outbox::OutgoingMail;
-use service::{Caller, Error, directory};
+use service::{Error, directory};
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr};
 

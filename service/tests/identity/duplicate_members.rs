@@ -163,7 +163,7 @@ impl SimulatedUser<'_> {
     async fn change_address(&self, login: LoginId, to: usize) -> Result<(), Error> {
         let (now, secret) = (self.system.now(), Uuid::now_v7().to_string());
         let email = Some(self.addresses[to].clone());
-        let link = AccountLink { login, email, created_by: None, expires_at: now + TimeDelta::hours(1) };
+        let link = AccountLink { login, email, expires_at: now + TimeDelta::hours(1) };
         let tx = self.system.store.write().await?;
         account_links::insert(&tx, LinkPurpose::Email, &link, &hex::encode(Sha256::digest(&secret)), now).await?;
         tx.commit().await?;

@@ -1,12 +1,11 @@
 //! Creating, updating, deactivating and deleting users through SCIM.
 
 use serde_json::{Value, json};
-use service::accounts::recovery;
 
 use super::{create_scim_token, scim};
 use crate::rest::api::{TestAuth, id};
 use crate::rest::examples::simple_policy;
-use crate::world::{PASSWORD, error_text, link_secret};
+use crate::world::{PASSWORD, link_secret};
 
 const FI_EMAIL: &str = "fi@example.com";
 const BO_EMAIL: &str = "bo@example.com";

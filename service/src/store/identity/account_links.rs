@@ -5,7 +5,7 @@ use crate::store::Tx;
 use crate::store::entities::account_links;
 use account_links::Column as C;
 use governance::Timestamp;
-use governance::ids::{LoginId, MemberId};
+use governance::ids::LoginId;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, Set};
 use uuid::Uuid;
 

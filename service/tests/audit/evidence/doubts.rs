@@ -7,7 +7,6 @@ use crate::requests::releases::run;
 use chrono::TimeDelta;
 use governance::reporting::report::{Line, Report, ReportFormat, Standing};
 use serde_json::json;
-use service::accounts::recovery;
 use service::service_accounts;
 
 const STARTER: Option<&str> = Some("el@example.com");

@@ -10,7 +10,6 @@ use governance::ids::{BreakGlassSessionId, TemplateId};
 use governance::reporting::report::{Report, ReportFormat, ReportStatus, Standing};
 use governance::wire::policies::ChangeOutcome;
 use serde_json::{Value, json};
-use service::accounts::recovery;
 use service::{Caller, break_glass, policies, requests};
 use std::collections::BTreeSet;
 

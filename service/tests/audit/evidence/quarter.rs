@@ -7,7 +7,6 @@ use governance::Mode;
 use governance::ids::{BindingId, EnvironmentId, ProjectId};
 use governance::reporting::report::ReportStatus;
 use serde_json::json;
-use service::accounts::recovery;
 use service::{bindings, policies, requests};
 
 struct Quarter {

@@ -18,7 +18,6 @@ use service::resource_access::team_projects;
 use service::service_accounts;
 use words::view;
 
-use crate::components::OneTimeSecretCard;
 use crate::components::accounts::DelegationTable;
 use crate::components::settings::{
     ConfirmImpact, DangerCard, DeactivatedBadge, DuplicateCard, EraseCard, LinkChips, ManagedFields, MemberFacts,
@@ -29,7 +28,7 @@ use crate::kit::{Button, Card, ErrorSummary, Field, Form, Glyph, LinkButton, Tex
 use crate::moment::Moment;
 use crate::server_functions::delegations::EndDelegation;
 use crate::server_functions::members::{ReactivateMember, UpdateMember};
-use crate::session::{Viewer, has_passwords, system, viewer};
+use crate::session::{Viewer, system, viewer};
 use crate::{AppError, form, page};
 
 struct MemberPageData {

@@ -6,7 +6,7 @@ use crate::directory::grants;
 use crate::directory::lost_rights;
 use crate::store::audit::events;
 use crate::store::identity::scim::removals;
-use crate::store::identity::{account_links, logins, sessions, tokens};
+use crate::store::identity::{logins, sessions, tokens};
 use crate::store::organization::{facts, members};
 use crate::{Error, delegations};
 use governance::Member;

@@ -8,7 +8,9 @@ use leptos::prelude::*;
 use leptos_axum::ResponseOptions;
 use leptos_meta::{HashedStylesheet, MetaTags, Title, provide_meta_context};
 
+use crate::components::ForgetSecretScript;
 use crate::components::shell::Theme;
+use crate::form;
 use crate::kit::escape_html_text;
 use crate::routes::Site;
 
@@ -47,6 +49,7 @@ pub fn shell(options: LeptosOptions, wasm: Option<WasmFiles>) -> impl IntoView {
             <body data-too-old=t!(frame.browser_too_old)>
                 <Title formatter=format_title/>
                 <Site/>
+                {form::secret().map(|_| view! { <ForgetSecretScript/> })}
             </body>
         </html>
     }

@@ -208,7 +208,7 @@ async fn script_is_cached_as_immutable_only_if_its_version_matches() {
         (link, "public, max-age=31536000, immutable"),
         ("/live.js?v=of-another-server", "no-store"),
         ("/live.js", "public, max-age=86400"),
-        ("/not-here.js?v=of-another-server", "private, no-cache"),
+        ("/not-here.js?v=of-another-server", "no-store"),
     ] {
         browser.get(address).await.assert_header("cache-control", kept);
     }

@@ -53,4 +53,4 @@ pub mod simulations;
 pub mod zones;
 
 #[cfg(feature = "ssr")]
-pub use one_time_secret::OneTimeSecretCard;
+pub use one_time_secret::{ForgetSecretScript, OneTimeSecretCard};

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::kit::{Card, CopyButton, Notice, Tone};
+use crate::kit::{Card, CopyButton, Notice, Script, Tone};
 
 /// Shows a new token or one-time link, with a copy button.
 #[component]
@@ -35,4 +35,10 @@ pub fn OneTimeSecretCard(
             </div>
         </Card>
     }
+}
+
+/// Loads the script that empties the page when the user leaves it.
+#[component]
+pub fn ForgetSecretScript() -> impl IntoView {
+    view! { <Script name="forget-secret.js" text=include_str!("../../../public/forget-secret.js") /> }
 }

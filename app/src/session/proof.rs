@@ -22,10 +22,13 @@ const FIRST_STEP_KEY: &str = "first-step";
 /// The session key for the challenge that a passkey must sign.
 const CHALLENGE_KEY: &str = "challenge";
 /// The session key for the secret of the authenticator app that is being added.
-const PENDING_APP_SECRET_KEY: &str = "app";
+pub(super) const PENDING_APP_SECRET_KEY: &str = "app";
 
-/// The lifetime of a pending second step, passkey challenge or authenticator app secret.
+/// The lifetime of a pending second step or passkey challenge.
 const PENDING_VALUE_TTL: TimeDelta = TimeDelta::minutes(10);
+
+/// Leaves time to install the app, and to confirm one's identity again.
+const PENDING_APP_SECRET_TTL: TimeDelta = TimeDelta::hours(1);
 
 /// A session value (`what`) with the time it was stored (`at`), so that it can expire.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -83,7 +86,7 @@ impl Visit {
 
     /// Returns the login that is waiting for its second factor, if any.
     pub async fn pending_login(&self) -> Result<Option<SignedIn>, Error> {
-        let waiting = self.load_unexpired(Self::SECOND_STEP_KEY).await?;
+        let waiting = self.load_unexpired(Self::SECOND_STEP_KEY, PENDING_VALUE_TTL).await?;
         Ok(waiting.map(|(login, organization)| SignedIn { login, organization }))
     }
 
@@ -230,7 +233,7 @@ impl Visit {
 
     /// Removes and returns the challenge. Returns an empty string if there is none, which no signature matches.
     pub async fn take_challenge(&self) -> Result<String, Error> {
-        let challenge = self.load_unexpired(CHALLENGE_KEY).await?;
+        let challenge = self.load_unexpired(CHALLENGE_KEY, PENDING_VALUE_TTL).await?;
         if challenge.is_some() {
             self.session().remove_value(CHALLENGE_KEY).await.or_internal()?;
         }
@@ -240,7 +243,7 @@ impl Visit {
     /// Returns the secret of the authenticator app that is being added. It's reused between page loads, so that an app
     /// that already scanned it shows valid codes.
     pub async fn pending_app_secret(&self) -> Result<Option<String>, Error> {
-        self.load_unexpired(PENDING_APP_SECRET_KEY).await
+        self.load_unexpired(PENDING_APP_SECRET_KEY, PENDING_APP_SECRET_TTL).await
     }
 
     pub async fn store_pending_app_secret(&self, secret: &str) -> Result<(), Error> {
@@ -256,10 +259,10 @@ impl Visit {
         self.session().insert(key, entry).await.or_internal()
     }
 
-    async fn load_unexpired<T: DeserializeOwned>(&self, key: &str) -> Result<Option<T>, Error> {
+    async fn load_unexpired<T: DeserializeOwned>(&self, key: &str, ttl: TimeDelta) -> Result<Option<T>, Error> {
         let kept: Option<Timestamped<T>> = self.session().get(key).await.or_internal()?;
         let now = self.system().now();
-        Ok(kept.filter(|kept| now - kept.at <= PENDING_VALUE_TTL).map(|kept| kept.what))
+        Ok(kept.filter(|kept| now - kept.at <= ttl).map(|kept| kept.what))
     }
 }
 

@@ -17,6 +17,7 @@ use tower_cookies::cookie::time::Duration;
 use tower_cookies::{Cookie, Cookies};
 use tower_sessions::Session;
 
+use super::proof::PENDING_APP_SECRET_KEY;
 use super::{Viewer, ZoneCookies, trail};
 use crate::form::UnsentForm;
 
@@ -169,15 +170,22 @@ impl Visit {
         Ok(())
     }
 
-    /// Clears the session and gives it a new id. Keeps only the input of forms that the same user submitted after their
-    /// last session had ended.
+    /// Clears the session and gives it a new id. Keeps only what the same user has begun: the input of forms that they
+    /// submitted after their last session had ended, and the key of an authenticator app.
     async fn reset_session(&self, signed_in: SignedIn) -> Result<(), Error> {
         self.with_cache(|cache| *cache = VisitCache::default());
         let unsent =
             self.session.get::<Vec<UnsentForm>>(UnsentForm::SESSION_KEY).await.ok().flatten().unwrap_or_default();
         let unsent: Vec<_> = unsent.into_iter().filter(|form| form.login == signed_in.login).collect();
+        let user = self.session.get::<SessionUser>(SessionUser::KEY).await.ok().flatten();
+        let app_secret = self.session.get_value(PENDING_APP_SECRET_KEY).await.ok().flatten();
+        let app_secret = app_secret.filter(|_| user.is_some_and(|user| user.login == signed_in.login));
+
         self.session.clear().await;
         self.session.cycle_id().await.or_internal()?;
+        if let Some(secret) = app_secret {
+            self.session.insert_value(PENDING_APP_SECRET_KEY, secret).await.or_internal()?;
+        }
         if !unsent.is_empty() {
             self.session.insert(UnsentForm::SESSION_KEY, unsent).await.or_internal()?;
         }

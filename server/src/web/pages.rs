@@ -85,7 +85,8 @@ pub async fn render<V: IntoView + 'static>(
     };
     let render = leptos_axum::render_app_async_with_context(context, document);
     let mut response = remove_resource_data(render(request).await).await;
-    response.headers_mut().insert(header::CACHE_CONTROL, HeaderValue::from_static("private, no-cache"));
+    // With `no-cache`, Back would show a stored page after a logout.
+    response.headers_mut().insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
     response
 }
 

@@ -32,7 +32,7 @@ pub async fn download(
                 (header::CONTENT_TYPE, "text/plain; charset=utf-8".to_owned()),
                 (header::CONTENT_DISPOSITION, format!("attachment; filename=\"{name}\"")),
                 (header::X_CONTENT_TYPE_OPTIONS, "nosniff".to_owned()),
-                (header::CACHE_CONTROL, "private, no-cache".to_owned()),
+                (header::CACHE_CONTROL, "no-store".to_owned()),
             ];
             (headers, bytes).into_response()
         }

@@ -212,3 +212,24 @@ async fn an_organization_can_require_a_second_factor_of_its_members() {
         assert_eq!(page.heading().text(), "Approvals");
     }
 }
+
+#[tokio::test]
+async fn a_slow_member_confirms_their_identity_and_adds_the_app_with_the_same_key() {
+    let acme = acme().await;
+    let owner = acme.owner().await;
+    owner.open("/account/authenticator").await;
+    let key = owner.find("code.secret").text().replace(' ', "");
+
+    acme.site.clock.advance(TimeDelta::minutes(20));
+    owner.fill("Code", &next_code(&acme, &key));
+    owner.press("Add app").await;
+    owner.find("code.secret").assert_absent();
+    owner.save_for_axe();
+    owner.fill("Current password", PASSWORD);
+    owner.press("Confirm").await;
+
+    assert_eq!(owner.find("code.secret").text().replace(' ', ""), key);
+    owner.fill("Code", &next_code(&acme, &key));
+    owner.press("Add app").await;
+    save_recovery_codes(&owner).await;
+}

@@ -90,3 +90,16 @@ async fn logging_out_all_others_ends_every_other_session() {
     owner.open("/approvals").await;
     assert_eq!(owner.path(), "/approvals");
 }
+
+#[tokio::test]
+async fn correct_logins_dont_use_up_an_accounts_attempts() {
+    let acme = acme().await;
+    for _ in 0..20 {
+        acme.owner().await;
+    }
+
+    let wrong = json!({ "email": OWNER_EMAIL, "password": "not-the-password" });
+    for expected in [[401; 10].as_slice(), &[429]].concat() {
+        assert_eq!(acme.visitor().rest().call(Method::POST, "/session", Some(wrong.clone())).await.0, expected);
+    }
+}

@@ -19,7 +19,7 @@ pub struct LoginLimits {
 }
 
 impl Default for LoginLimits {
-    /// Allows 10 attempts per account and 60 per IP address.
+    /// Allows 10 wrong attempts per account, and 60 attempts per IP address.
     fn default() -> Self {
         let burst = |attempts| NonZeroU32::new(attempts).unwrap_or(NonZeroU32::MIN);
         Self { account: burst(10), address: burst(60) }
@@ -83,6 +83,11 @@ impl Attempts {
         self.accounts.try_acquire(&email.to_owned()).map_err(Error::TooMany)
     }
 
+    /// Takes back an attempt that had the right password.
+    pub(super) fn refund_for_account(&self, email: &str) {
+        self.accounts.refund(email.to_owned());
+    }
+
     /// Counts an email requested for an address, whether or not the address has an account.
     pub(super) fn count_mail_to(&self, email: &str) -> Result<(), Error> {
         self.mails.try_acquire(&email.to_owned()).map_err(Error::TooMany)
@@ -91,6 +96,10 @@ impl Attempts {
     /// Counts a second-factor attempt by someone who has the password or is logged in.
     pub(super) fn count_second_factor(&self, login: LoginId) -> Result<(), Error> {
         self.codes.try_acquire(&login).map_err(Error::TooMany)
+    }
+
+    pub(super) fn refund_second_factor(&self, login: LoginId) {
+        self.codes.refund(login);
     }
 }
 

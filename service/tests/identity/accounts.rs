@@ -173,6 +173,7 @@ async fn account_allows_ten_login_attempts_then_one_every_30_seconds() {
     }
     world.clock.advance(TimeDelta::seconds(30));
     attempt("Di@Example.com", PASSWORD).await.unwrap();
+    assert!(matches!(attempt("di@example.com", "wrong").await, Err(Error::BadCredentials)));
     assert!(matches!(attempt("di@example.com", PASSWORD).await, Err(Error::TooMany(_))));
 }
 

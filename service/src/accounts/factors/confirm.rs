@@ -92,6 +92,7 @@ async fn verify_factor(
         }
     };
     tx.commit().await?;
+    system.login_attempts().refund_second_factor(login);
     Ok(by.map(|by| Confirmation { by, at: system.now() }))
 }
 

@@ -74,3 +74,28 @@ async fn delegate_who_is_also_an_approver_chooses_whom_to_decide_for() {
     bo.press("Approve #").await;
     bo.assert_notice(&format!("You approved #{} for Ana.", request.number));
 }
+
+#[tokio::test]
+async fn a_delegate_cant_be_away_and_their_deactivation_names_what_it_blocks() {
+    let acme = acme().await;
+    let ana = acme.join("Ana").await;
+    let bo = acme.join("Bo").await;
+    let OpenedRequest { number, .. } = request_approval_from(&acme, &["ana@acme.example"]).await;
+    let to = |delegate| json!({ "delegate": delegate, "firstDay": today(&acme), "lastDay": today(&acme) });
+    ana.rest().post("/delegations", to("bo@acme.example")).await;
+
+    let (status, refusal) = bo.rest().call(Method::POST, "/delegations", Some(to("olivia@acme.example"))).await;
+    assert_eq!(status, 422);
+    assert!(refusal["errors"][0]["message"].as_str().unwrap().starts_with("Bo approves for Ana until"), "{refusal}");
+
+    let owner = acme.owner().await;
+    owner.open("/settings/members").await;
+    owner.main().link("Bo").click().await;
+    owner.follow("Deactivate member…").await;
+    owner.main().find("li").containing(&format!("#{number}")).assert_shows("Ana is away until");
+    owner.main().assert_lacks("won't block");
+    owner.save_for_axe();
+    owner.press("Deactivate anyway").await;
+    ana.open("/notifications/alerts").await;
+    ana.main().assert_shows("delegation");
+}

@@ -36,7 +36,7 @@ pub async fn list_for_member(system: &System, caller: &Caller, member: MemberId)
 pub struct OwnDelegations {
     /// The delegations from or to the caller.
     pub delegations: Vec<DelegationView>,
-    /// The other active members, sorted by name.
+    /// The other active members, sorted by name. Each name has the address, because two people can share a name.
     pub people: Vec<Ref>,
     /// The names of the policies that accept delegates.
     pub policies: Vec<String>,
@@ -55,7 +55,7 @@ pub async fn list_own(system: &System, caller: &Caller) -> Result<OwnDelegations
     let accepting = policies.for_display().into_iter().filter(|policy| policy.template.allow_delegates);
     Ok(OwnDelegations {
         delegations: visible_delegations(&tx, caller, &roster, false).await?,
-        people: others.into_iter().map(|member| Ref::new(member.id.0, &member.name)).collect(),
+        people: others.into_iter().map(|member| Ref::new(member.id.0, member.name_with_email())).collect(),
         policies: accepting.map(|policy| policy.template.name.clone()).collect(),
     })
 }

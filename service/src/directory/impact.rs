@@ -10,13 +10,14 @@ use crate::store::requests::search::{self, Order, RequestCriteria, RequestStateF
 use crate::store::{Reader, Tx, break_glass};
 use crate::{Caller, Error, System};
 use governance::authoring::impact::{
-    ExpiringRequest, Impact, ReopenedRequest, RequestImpact, add_restricted_policies, expiring_requests, impact,
-    reduces_access, reopened_requests,
+    ExpiringRequest, Impact, MemberImpact, ReopenedRequest, RequestImpact, add_restricted_policies, expiring_requests,
+    impact, reduces_access, reopened_requests,
 };
 use governance::ids::{MemberId, RequestId};
 use governance::organization::people::{Member, OrgRole, Roster};
 use governance::payloads::payload::Digest;
-use governance::{Facts, PolicySet, Request, StateName, Timestamp};
+use governance::policy::Policy;
+use governance::{Facts, Permission, PolicySet, Request, StateName, Timestamp};
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
@@ -50,13 +51,45 @@ pub(crate) async fn compute(
     after: &Roster,
 ) -> Result<Impact, Error> {
     let facts = Facts { roster: before.clone(), ..facts::load(tx, caller.organization).await? };
+    let mut found = find_blocked(tx, system, caller, &facts, after, |_| true).await?;
+
+    // An absent member who loses their delegate is as good as gone, where a delegate could have approved.
+    let uncovered = Vec::from_iter(before.delegations().iter().filter(|one| after.active(one.to).is_none()));
+    if !uncovered.is_empty() {
+        let present = with_members(after, |member| member.active &= uncovered.iter().all(|one| one.from != member.id));
+        let facts = Facts { roster: after.clone(), ..facts };
+        let waiting =
+            find_blocked(tx, system, caller, &facts, &present, |policy| policy.template.allow_delegates).await?;
+        found.add_absences(waiting, &uncovered, after);
+    }
+
+    let can_manage = |roster: &Roster| roster.has_permission(caller.member, Permission::MembersManage);
+    if caller.on_page && can_manage(before) && !can_manage(after) {
+        found.members.push(MemberImpact::loses_own_management(caller.member, before));
+    }
+    Ok(found)
+}
+
+/// Compares the roster of `facts` with `after`, for the policies that `is_relevant` and their requests.
+async fn find_blocked(
+    tx: &Tx,
+    system: &System,
+    caller: &Caller,
+    facts: &Facts,
+    after: &Roster,
+    is_relevant: fn(&Policy) -> bool,
+) -> Result<Impact, Error> {
+    let before = &facts.roster;
     let mut found = impact(before, after, &facts.policies, &[]);
-    add_restricted_policies(&mut found, &facts, after);
+    add_restricted_policies(&mut found, facts, after);
+    found.policies.retain(|one| facts.policies.policy(one.id).is_some_and(is_relevant));
+
     let (organization, now) = (caller.organization, system.now());
     let blocked = with_open_requests_in_any_tx(tx, organization, |all| all.newly_blocked(before, after, now)).await?;
     let pending = RequestCriteria { states: RequestStateFilter::Pending, ..RequestCriteria::default() };
     for ids in blocked.chunks(REQUEST_BATCH_SIZE) {
-        let (batch, mut private) = load_batch(tx, caller, &pending, ids, now).await?;
+        let (mut batch, mut private) = load_batch(tx, caller, &pending, ids, now).await?;
+        batch.retain(|request| request.enforced().any(|matched| is_relevant(&matched.policy)));
         found.requests.extend(impact(before, after, &PolicySet::default(), &batch).requests.into_iter().map(|one| {
             private.remove(&one.id).map_or(one.clone(), |subject| RequestImpact {
                 id: NO_ID,

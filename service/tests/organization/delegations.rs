@@ -199,5 +199,6 @@ async fn invalid_delegation_is_rejected_with_field_errors() {
     assert!(matches!(refused, Err(Error::TokenForbidden(_))), "{refused:?}");
     let own = delegations::list_own(&world.system, &cast.cy).await.unwrap();
     assert_eq!((own.delegations.len(), own.policies.len()), (1, 1));
-    assert_eq!(own.people.iter().map(|person| person.name.as_str()).collect::<Vec<_>>(), ["Ana", "Bo", "Di", "El"]);
+    let people = ["Ana (ana@example.com)", "Bo (bo@example.com)", "Di (di@example.com)", "El (el@example.com)"];
+    assert_eq!(own.people.iter().map(|person| person.name.as_str()).collect::<Vec<_>>(), people);
 }

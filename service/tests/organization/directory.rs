@@ -1,5 +1,6 @@
 //! The directory (members, teams, org roles and the organization), and the permissions needed to change it.
 
+use crate::support::changes::over_rest;
 use crate::support::{World, error_text, field_error, world_with_cast};
 use governance::Superseding;
 use governance::wire::directory::{MemberBody, OrgRoleBody, OrganizationBody, TeamBody};
@@ -129,7 +130,7 @@ async fn tokens_need_separate_scopes_to_read_and_change_the_directory() {
 async fn the_last_owner_can_neither_lose_the_role_nor_be_deactivated() {
     let (world, cast) = world_with_cast().await;
     let says = "Di is the last active owner. Make someone else an owner first";
-    let change = async |body| members::update(&world.system, &cast.di, cast.di.member, body, None).await;
+    let change = async |body| members::update(&world.system, &over_rest(&cast.di), cast.di.member, body, None).await;
     assert_eq!(error_text(change(body_with_roles(&["admin"])).await), says);
     assert_eq!(error_text(change(body_with_active(false)).await), says);
     let gil = world.join(&cast.di, "gil@example.com", &["owner"]).await;
@@ -142,9 +143,10 @@ async fn the_last_owner_can_neither_lose_the_role_nor_be_deactivated() {
 #[tokio::test]
 async fn last_two_owners_cannot_both_leave_concurrently() {
     let (world, cast) = world_with_cast().await;
-    let gil = world.join(&cast.di, "gil@example.com", &["owner"]).await;
+    let di = over_rest(&cast.di);
+    let gil = over_rest(&world.join(&di, "gil@example.com", &["owner"]).await);
     let (first, second) = tokio::join!(
-        members::update(&world.system, &cast.di, cast.di.member, body_with_active(false), None),
+        members::update(&world.system, &di, di.member, body_with_active(false), None),
         members::update(&world.system, &gil, gil.member, body_with_active(false), None),
     );
     assert!(first.is_ok() != second.is_ok(), "{first:?} {second:?}");

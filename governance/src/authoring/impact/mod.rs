@@ -11,10 +11,11 @@ use crate::evaluation::feasibility::{blocked_requesters_among, describe_blocked_
 use crate::evaluation::{ApproverPool, ApproverSupply};
 use crate::ids::{MemberId, RequestId, TemplateId};
 use crate::organization::grants::AccessScope;
-use crate::organization::people::{Member, Requesters, Roster};
+use crate::organization::people::{Delegation, Member, Requesters, Roster};
 use crate::payloads::payload::Digest;
 use crate::policy::{Mode, Policy, PolicySet};
 use crate::request::{Request, StateName};
+use crate::timing::time::day_in_words;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -46,6 +47,11 @@ impl MemberImpact {
     /// A member or service account whose requests a change of access would refuse.
     pub fn refused(id: MemberId, roster: &Roster) -> Self {
         Self { id, name: roster.member_name(id).to_owned(), changes: vec![t!(grants.would_be_refused).to_owned()] }
+    }
+
+    /// The author of a change, who couldn't undo it.
+    pub fn loses_own_management(id: MemberId, roster: &Roster) -> Self {
+        Self { id, name: roster.member_name(id).to_owned(), changes: vec![t!(impact.loses_own_management).to_owned()] }
     }
 
     /// Describes the differences in a member's teams and org roles.
@@ -111,6 +117,20 @@ impl Impact {
     /// Whether the change blocks any policy or request.
     pub fn blocks(&self) -> bool {
         !self.policies.is_empty() || !self.requests.is_empty()
+    }
+
+    /// Adds what is blocked for as long as the members of these delegations are away.
+    pub fn add_absences(&mut self, mut waiting: Self, delegations: &[&Delegation], roster: &Roster) {
+        let describe = |one: &&Delegation| {
+            t!(impact.loses_delegate, name = roster.member_name(one.from), until = day_in_words(one.last))
+        };
+        let absences = Vec::from_iter(delegations.iter().map(describe));
+        waiting.policies.retain(|policy| self.policies.iter().all(|known| known.id != policy.id));
+        waiting.policies.iter_mut().for_each(|policy| policy.reasons.clone_from(&absences));
+        waiting.requests.iter_mut().for_each(|request| request.reasons.clone_from(&absences));
+
+        self.policies.append(&mut waiting.policies);
+        self.requests.append(&mut waiting.requests);
     }
 
     /// Returns a short summary of the impact.

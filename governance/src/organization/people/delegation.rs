@@ -43,7 +43,7 @@ impl Delegation {
     /// Validates a new delegation against `others`, the organization's delegations that haven't ended.
     ///
     /// Both parties must be people, because service accounts can't approve. Members can't delegate to themselves, have
-    /// only one delegate at a time, and can't choose a delegate who is away on those days. Errors are reported for the
+    /// only one delegate at a time, and can't be away on days when they're a delegate. Errors are reported for the
     /// fields `delegate`, `firstDay` and `lastDay`.
     pub fn check(&self, others: &[Self], roster: &Roster, zone: Tz, at: Timestamp) -> Result<(), FieldErrors> {
         let mut errors = FieldErrors::default();
@@ -68,6 +68,9 @@ impl Delegation {
         } else if let Some(other) = away(self.from) {
             let (to, last) = (roster.member_name(other.to), day_in_words(other.last));
             errors.add("firstDay", t!(people.delegation_overlaps, delegate = to, until = last));
+        } else if let Some(other) = others.iter().find(|other| other.to == self.from && other.overlaps(self)) {
+            let [name, absent] = [self.from, other.from].map(|id| roster.member_name(id));
+            errors.add("firstDay", t!(people.delegator_is_delegate, name, absent, until = day_in_words(other.last)));
         }
         if self.last < self.first {
             errors.add("lastDay", t!(people.last_day_too_early));

@@ -329,7 +329,7 @@ async fn random_scene(random: &mut StdRng) -> Scene {
         });
         scene.bind(policy, if random.random_bool(0.85) { "enforce" } else { "observe" }).await;
     }
-    for (delegator, delegate) in [(&scene.cast.ana, "Di"), (&scene.cast.di, "El")] {
+    for (delegator, delegate) in [(&scene.cast.ana, "Di"), (&scene.cast.cy, "El")] {
         if random.random_bool(0.5) {
             let delegation = crate::organization::delegations::delegation_body(delegate, "2026-01-07", "2026-01-09");
             delegations::create(scene.system(), delegator, delegation, None).await.unwrap();

@@ -34,7 +34,7 @@ async fn random_scene(random: &mut StdRng) -> Scene {
         let binding = body(json!({ "policy": id, "environment": "api/production", "mode": mode }));
         bindings::bind(system, &cast.di, &binding, "", None).await.unwrap();
     }
-    for (delegator, delegate) in [(&cast.ana, "Cy"), (&cast.cy, "El")] {
+    for (delegator, delegate) in [(&cast.ana, "Cy"), (&cast.bo, "El")] {
         if random.random_bool(0.5) {
             let delegation = crate::organization::delegations::delegation_body(delegate, "2026-01-07", "2026-01-09");
             delegations::create(system, delegator, delegation, None).await.unwrap();

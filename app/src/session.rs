@@ -16,6 +16,7 @@ use std::net::IpAddr;
 use governance::ids::LoginId;
 use leptos::prelude::use_context;
 use service::accounts::{SignedIn, factors};
+use service::revisions::Revision;
 use service::{Caller, System};
 
 pub use proof::{AvailableFactors, SecondFactorInput};
@@ -58,7 +59,8 @@ pub fn has_passwords() -> bool {
 
 /// Returns the member that this request acts for, in their selected organization.
 pub async fn caller() -> Result<Caller, AppError> {
-    Ok(visit()?.caller().await?)
+    let revision = use_context::<Revision>();
+    Ok(Caller { revision, ..visit()?.caller().await? })
 }
 
 /// Returns the current login, for data that belongs to a person rather than a membership.

@@ -3,9 +3,7 @@
 use crate::html::html;
 use app::AppError;
 use app::components::editor::{EDITOR_FIELD_LABELS, EditorPreview, PolicyPreviewCards};
-use app::components::policies::editor::{
-    EditedVersion, NewPolicyDefaults, PickerSuggestion, PolicyEditor, PolicyEditorOptions,
-};
+use app::components::policies::editor::{NewPolicyDefaults, PickerSuggestion, PolicyEditor, PolicyEditorOptions};
 use app::components::policies::{
     BindingTable, FindingNotices, FindingsSummary, InfeasibleNotice, PolicyList, PolicySummary, VersionComparisonCard,
 };
@@ -226,7 +224,7 @@ fn editor_shows_findings_before_a_new_policy_is_saved() {
 
 fn render_existing_policy_editor(form: FormState) -> String {
     let (stored, options) = (production_gate_body(), options());
-    let (preview, edited) = (preview(&stored), Some(EditedVersion { id: TemplateId(Uuid::from_u128(101)), base: 3 }));
+    let (preview, edited) = (preview(&stored), Some(TemplateId(Uuid::from_u128(101))));
     html(|| {
         view! { <PolicyEditor form stored preview options edited action="/forms/policies/save" submit="Save new version" back="/approval-policies" /> }
     })
@@ -235,7 +233,7 @@ fn render_existing_policy_editor(form: FormState) -> String {
 #[test]
 fn editor_of_a_bound_policy_lists_its_bindings_and_locks_its_scope() {
     let (form, stored, options) = (FormState::default(), production_gate_body(), options());
-    let (preview, edited) = (preview(&stored), Some(EditedVersion { id: TemplateId(Uuid::from_u128(101)), base: 3 }));
+    let (preview, edited) = (preview(&stored), Some(TemplateId(Uuid::from_u128(101))));
     let bound = vec!["api / production".to_owned()];
     let html = html(|| {
         view! { <PolicyEditor form stored preview options edited bound_to=bound action="/forms/policies/save" submit="Save new version" back="/approval-policies" /> }

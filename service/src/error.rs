@@ -53,6 +53,9 @@ pub enum Error {
     /// The operation conflicts with the current state or with a concurrent change.
     #[error("{0}")]
     Conflict(String),
+    /// The record that a form edits has changed since the form was rendered.
+    #[error("{}", t!(errors.outdated))]
+    Outdated,
     /// Other work held the memory that a large input needs. Nothing was changed.
     #[error("{}", t!(errors.busy))]
     Busy,

@@ -78,6 +78,7 @@ pub mod reruns;
 pub mod resource_access;
 pub mod restores;
 pub mod retention;
+pub mod revisions;
 pub mod schedules;
 pub mod search;
 mod secret;

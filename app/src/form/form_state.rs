@@ -4,6 +4,9 @@ use governance::authoring::impact::Impact;
 
 use crate::AppError;
 
+/// Tells a form whose record has changed from other conflicts, after which the user must still be warned.
+pub(crate) const OUTDATED_STATUS: u16 = 412;
+
 /// A form's submitted values and errors. The default is a form that hasn't been submitted.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FormState {
@@ -47,10 +50,9 @@ impl FormState {
         self.refused.as_ref()?.impact.as_deref().cloned()
     }
 
-    /// Returns whether the form was refused with a conflict (409) other than a request for confirmation, as happens
-    /// when someone else edited the same item.
-    pub fn has_edit_conflict(&self) -> bool {
-        self.refused.as_ref().is_some_and(|refused| refused.status == 409 && refused.impact.is_none())
+    /// Returns whether the form was refused because someone else changed its record first.
+    pub fn is_outdated(&self) -> bool {
+        self.refused.as_ref().is_some_and(|refused| refused.status == OUTDATED_STATUS)
     }
 
     /// Returns the message shown at the top of a refused form.

@@ -39,6 +39,10 @@ impl FormHandle {
         self.0.with_value(FormState::impact)
     }
 
+    pub fn is_outdated(self) -> bool {
+        self.0.with_value(FormState::is_outdated)
+    }
+
     pub fn is_refused(self) -> bool {
         self.0.with_value(|form| form.refused.is_some())
     }

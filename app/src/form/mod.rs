@@ -6,7 +6,7 @@
 //! the form is restored in the same way after they log in again.
 //!
 //! A script prevents double submission. Scripts can be off, so a form that creates something also has an
-//! [`IdempotencyKeyInput`].
+//! [`IdempotencyKeyInput`]. A form that edits something has a [`RevisionInput`].
 //!
 //! ```ignore
 //! // in the server function `create_project`
@@ -32,6 +32,8 @@ mod handle;
 #[cfg(feature = "ssr")]
 mod idempotency;
 #[cfg(feature = "ssr")]
+mod revision;
+#[cfg(feature = "ssr")]
 mod unsent;
 
 #[cfg(feature = "ssr")]
@@ -44,6 +46,8 @@ pub use form_state::FormState;
 pub use handle::FormHandle;
 #[cfg(feature = "ssr")]
 pub use idempotency::{IdempotencyKeyInput, SubmitOnceScript, previously_created_id};
+#[cfg(feature = "ssr")]
+pub use revision::{REVISION_FIELD, RevisionInput};
 #[cfg(feature = "ssr")]
 pub use unsent::UnsentForm;
 

@@ -56,7 +56,7 @@ pub fn note_error(error: &Error) {
         Error::TokenForbidden(_) => "token-forbidden",
         Error::TooMany(_) | Error::RateLimited(_) => "too-many",
         Error::NotFound(_) => "not-found",
-        Error::Invalid(_) | Error::Conflict(_) => "invalid",
+        Error::Invalid(_) | Error::Conflict(_) | Error::Outdated => "invalid",
         Error::Busy | Error::Unconfirmed(_) | Error::Unavailable(_) | Error::Internal(_) => return,
     };
     note(|trail| trail.error = Some((crate::status::status(error), reason)));

@@ -3,7 +3,7 @@
 //! A script gets the server function's response. A plain form gets a 303 redirect: on success to the location that the
 //! function chose, and on failure back to its page, with the submitted values stored in the session.
 
-use app::form::{FlashSlot, RefusedForm, SessionFlash};
+use app::form::{FlashSlot, REVISION_FIELD, RefusedForm, SessionFlash};
 use app::session::Visit;
 use app::{AppError, page};
 use axum::body::{Body, Bytes, to_bytes};
@@ -15,6 +15,7 @@ use governance::wire::requests::MAX_PAYLOAD_BYTES;
 use leptos::prelude::provide_context;
 use server_fn::axum::get_server_fn_service;
 use server_fn::error::{FromServerFnError, SERVER_FN_ERROR_HEADER};
+use service::revisions::Revision;
 use tower_cookies::Cookies;
 use tower_sessions::Session;
 
@@ -50,11 +51,15 @@ pub async fn submit(visit: Visit, session: Session, cookies: Cookies, request: R
     }
 
     let flash_slot = FlashSlot::default();
+    let revision = posted_revision(&body);
     let context = {
         let (flash_slot, visit) = (flash_slot.clone(), visit.clone());
         move || {
             provide_context(flash_slot.clone());
             provide_context(visit.clone());
+            if let Some(revision) = revision {
+                provide_context(revision);
+            }
         }
     };
     let request = Request::from_parts(parts, Body::from(body.clone()));
@@ -81,6 +86,11 @@ pub async fn submit(visit: Visit, session: Session, cookies: Cookies, request: R
             Redirect::to(&page).into_response()
         }
     }
+}
+
+fn posted_revision(body: &Bytes) -> Option<Revision> {
+    let (_, text) = form_urlencoded::parse(body).find(|(name, _)| name == REVISION_FIELD)?;
+    serde_json::from_str(&text).ok()
 }
 
 /// Turns a successful server function response into a redirect, and keeps the cookies that the function set.

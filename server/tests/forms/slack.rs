@@ -15,7 +15,7 @@ use super::outgoing::send_due;
 use crate::driver::Page;
 
 /// The text of the last message that the mock of Slack received.
-type LastMessage = Arc<Mutex<String>>;
+pub(super) type LastMessage = Arc<Mutex<String>>;
 
 /// Answers as a workspace in which every lookup finds Olivia.
 async fn answer_as_slack(State(last_message): State<LastMessage>, uri: Uri, body: String) -> Json<Value> {
@@ -33,7 +33,7 @@ async fn answer_as_slack(State(last_message): State<LastMessage>, uri: Uri, body
 }
 
 /// Connects Acme to a mock of Slack, and leaves the owner on Slack's settings.
-async fn connect_slack() -> (Installation, Page, LastMessage) {
+pub(super) async fn connect_slack() -> (Installation, Page, LastMessage) {
     let last_message = LastMessage::default();
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());

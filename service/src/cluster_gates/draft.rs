@@ -30,8 +30,7 @@ const MAX_WAITING_SYNCS: u64 = 1000;
 
 /// Returns the member for whom the gate acts.
 pub(super) fn as_caller(organization: OrganizationId, member: MemberId, facts: &Facts) -> Caller {
-    let name = facts.roster.member_name(member).to_owned();
-    Caller { organization, member, name, token: None, on_page: false, confirmed: None }
+    Caller::for_member(organization, member, &facts.roster)
 }
 
 /// Returns the draft that the change joins. A sync has its own, and so has a second version of a release, as only one

@@ -16,6 +16,7 @@ pub mod organization;
 pub mod outgoing;
 pub mod policies;
 pub mod requests;
+pub(crate) mod revisions;
 
 pub use database::changes::{ChangeNotifier, ChangeSubscription};
 pub use database::connect::{DEFAULT_CONNECTIONS, Store};

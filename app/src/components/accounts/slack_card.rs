@@ -4,10 +4,11 @@ use governance::event::NotificationKind;
 use governance::ids::MemberId;
 use leptos::either::Either;
 use leptos::prelude::*;
+use service::revisions::Record;
 use service::slack::{LinkProgress, OwnSlack, Reach};
 use words::view;
 
-use crate::form::{self, FormHandle};
+use crate::form::{self, FormHandle, RevisionInput};
 use crate::kit::{
     Button, Card, CheckboxGroup, Choice, ErrorSummary, Field, Form, Glyph, Notice, Size, TextInput, Tone,
 };
@@ -32,13 +33,15 @@ pub fn SlackCard(own: OwnSlack, me: MemberId, email: String, moment: Moment) -> 
         reach => Either::Right(view! { <LinkForm gets_messages={reach == Reach::Found} link email /> }),
     };
     let choices = NotificationKind::ALL.map(|kind| Choice::new(kind.key(), kind.title())).to_vec();
-    let selected = kinds.iter().map(|kind| kind.key().to_owned()).collect::<Vec<_>>();
+    let form = FormHandle::new(form::state_for::<SetSlackKinds>());
+    let selected = form.values("inSlack", &Vec::from_iter(kinds.iter().map(|kind| kind.key().to_owned())));
     view! {
         <Card id="slack" title=t!(slack.account_title) description=t!(slack.account_description, workspace)>
             <div class="grid gap-6">
                 {linking}
                 <Form action={form::action::<SetSlackKinds>()}>
-                    <ErrorSummary errors={form::state_for::<SetSlackKinds>().problems(&[])} />
+                    <ErrorSummary errors=form.problems(&[]) />
+                    <RevisionInput record=Record::SlackKinds form />
                     <CheckboxGroup name="inSlack[]" legend=t!(slack.kinds) hint=t!(slack.kinds_hint) choices selected />
                     <div class="actions"><Button>{t!(slack.save_kinds)}</Button></div>
                 </Form>

@@ -2,9 +2,10 @@
 
 use governance::wire::break_glass::LimitsBody;
 use leptos::prelude::*;
+use service::revisions::Record;
 use words::view;
 
-use crate::form::{self, FormHandle};
+use crate::form::{self, FormHandle, RevisionInput};
 use crate::kit::{Button, Card, Checkbox, ErrorSummary, Fact, Facts, Field, Form, FormRow, NumberInput, Variant};
 use crate::server_functions::break_glass::SetLimits;
 
@@ -56,6 +57,7 @@ pub fn LimitsForm(limits: LimitsBody) -> impl IntoView {
         <Card title=t!(break_glass_limits.title) description=DESCRIPTION id="break-glass">
             <Form action={form::action::<SetLimits>()}>
                 <ErrorSummary errors=form.problems(&labels) />
+                <RevisionInput record=Record::BreakGlassLimits form />
                 <FormRow>
                     <Field name="shortestMinutes" label=t!(break_glass_limits.shortest_label) required=true error=form.error("shortestMinutes")>
                         <NumberInput value=value("shortestMinutes", limits.shortest_minutes) />

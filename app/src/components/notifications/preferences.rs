@@ -3,10 +3,11 @@
 use governance::event::NotificationKind;
 use governance::wire::notifications::{NotificationPreferences, QuietHoursBody};
 use leptos::prelude::*;
+use service::revisions::Record;
 use words::view;
 
 use crate::components::zones::ZoneList;
-use crate::form::{self, FormHandle};
+use crate::form::{self, FormHandle, RevisionInput};
 use crate::kit::{
     Button, Card, CheckboxGroup, CheckboxPairs, Choice, ErrorSummary, Field, Form, FormRow, Select, TextInput,
 };
@@ -61,6 +62,7 @@ pub fn NotificationPreferencesCard(
         <Card id="notifications" title=t!(notifications.title) description>
             <Form action={form::action::<SetNotificationPreferences>()}>
                 <ErrorSummary errors=form.problems(&FIELD_LABELS) />
+                <RevisionInput record=Record::NotificationPreferences form />
                 {fields}
                 {(can_send_mail || has_slack).then(|| view! { <QuietHoursFields form quiet=preferences.quiet_hours zone /> })}
                 <div class="actions"><Button>{t!(notifications.save)}</Button></div>

@@ -2,6 +2,7 @@
 
 use governance::Action;
 use leptos::prelude::*;
+use service::revisions::Record;
 use service::schedules::SchedulePreview;
 use words::view;
 
@@ -10,7 +11,7 @@ use super::windows::WindowsCard;
 use crate::components::picker::{PickerKind, ResourceField};
 use crate::components::policies::ChangeReasonField;
 use crate::components::zones::ZoneList;
-use crate::form::{self, FormHandle, FormState};
+use crate::form::{self, FormHandle, FormState, RevisionInput};
 use crate::kit::{
     Button, Card, CheckboxGroup, Choice, Disclosure, ErrorSummary, Field, Form, FormAnswer, FormFooter, FormRow, Glyph,
     LinkButton, Select, TextArea, TextInput, Variant,
@@ -46,7 +47,8 @@ pub fn ScheduleEditor(
     let aside_class = if fields.intent == "preview" { "max-lg:order-first" } else { "" };
     let has_reason = !fields.reason.is_empty() || form.error("reason").is_some();
     let coverage = coverage_card(form, fields.clone(), places);
-    let ScheduleForm { id, base_version, name, description, timezone, calendar, reason, .. } = fields;
+    let revision = fields.id.parse().ok().map(|id| view! { <RevisionInput record=Record::Schedule(id) form /> });
+    let ScheduleForm { id, name, description, timezone, calendar, reason, .. } = fields;
     view! {
         <div class="split split-wide">
             <Form action={form::action::<SaveSchedule>()} id=FORM_ID>
@@ -54,7 +56,7 @@ pub fn ScheduleEditor(
                 <button type="submit" name="intent" value="preview" hidden></button>
                 <ErrorSummary errors=problems />
                 <input type="hidden" name="id" value=id />
-                <input type="hidden" name="baseVersion" value=base_version />
+                {revision}
                 <Card>
                     <div class="form">
                         <FormRow>

@@ -7,13 +7,14 @@ use governance::organization::grants::{AccessMode, GrantLevel, Resource};
 use governance::support::names;
 use leptos::prelude::*;
 use service::directory::{projects, teams};
+use service::revisions::Record;
 use service::{Caller, System, resource_access, service_accounts};
 use words::view;
 
 use super::ImpactList;
 use crate::components::picker::{PickerKind, ResourceField};
 use crate::components::policies::RequiredReasonField;
-use crate::form::FormHandle;
+use crate::form::{FormHandle, RevisionInput};
 use crate::kit::{
     Button, Card, Checkbox, Choice, Disclosure, ErrorSummary, Fact, Facts, Form, Notice, RadioGroup, Tone,
 };
@@ -158,6 +159,7 @@ pub fn AccessCard(choices: AccessChoices, can_manage: bool) -> impl IntoView {
 #[component]
 fn AccessForm(choices: AccessChoices, is_cluster: bool) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<SetAccess>());
+    let record = Record::Access(choices.resource);
     let modes = vec![
         Choice::new("open", t!(grants.open)).hint(t!(grants.open_hint)),
         Choice::new("restricted", t!(grants.restricted)).hint(t!(grants.restricted_hint)),
@@ -189,6 +191,7 @@ fn AccessForm(choices: AccessChoices, is_cluster: bool) -> impl IntoView {
     view! {
         <Form action={form::action::<SetAccess>()}>
             <ErrorSummary errors=form.problems(&LABELS) />
+            <RevisionInput record form />
             <input type="hidden" name=field value=id />
             <RadioGroup name="mode" legend=t!(grants.mode) choices=modes selected=mode />
             // The first radio button has the field's name as its ID.

@@ -2,9 +2,10 @@
 
 use governance::wire::directory::MessageSettings;
 use leptos::prelude::*;
+use service::revisions::Record;
 use words::view;
 
-use crate::form::{self, FormHandle};
+use crate::form::{self, FormHandle, RevisionInput};
 use crate::kit::{Button, Card, Checkbox, ErrorSummary, Fact, Facts, Form, Variant};
 use crate::server_functions::organization::SetMessageSettings;
 
@@ -26,6 +27,7 @@ pub fn MessagesForm(messages: MessageSettings) -> impl IntoView {
         <Card title=t!(organization.messages_title) id="messages">
             <Form action={form::action::<SetMessageSettings>()}>
                 <ErrorSummary errors=form.problems(&[]) />
+                <RevisionInput record=Record::MessageSettings form />
                 <Checkbox
                     name="showChanges"
                     label=t!(organization.changes_label)

@@ -2,9 +2,10 @@
 
 use governance::wire::privacy::Retention;
 use leptos::prelude::*;
+use service::revisions::Record;
 use words::view;
 
-use crate::form::{self, FormHandle};
+use crate::form::{self, FormHandle, RevisionInput};
 use crate::kit::{Button, Card, ErrorSummary, Fact, Facts, Field, Form, NumberInput, Variant};
 use crate::server_functions::organization::SetRetention;
 
@@ -28,6 +29,7 @@ pub fn RetentionForm(retention: Retention) -> impl IntoView {
         <Card title=t!(organization.retention_title) description=DESCRIPTION id="retention">
             <Form action={form::action::<SetRetention>()}>
                 <ErrorSummary errors=form.problems(&[("payloadMonths", t!(organization.retention_in_errors))]) />
+                <RevisionInput record=Record::Retention form />
                 <Field
                     name="payloadMonths"
                     label=t!(organization.retention_label)

@@ -16,6 +16,7 @@ use service::accounts::providers::{ProviderLinkStatus, linked};
 use service::accounts::sessions::{Record, key, list_of_login};
 use service::delegations::{self, OwnDelegations};
 use service::notifications::preferences;
+use service::revisions;
 use service::slack::{self, OwnSlack};
 use words::view;
 
@@ -26,7 +27,7 @@ use crate::components::accounts::{
 };
 use crate::components::notifications::NotificationPreferencesCard;
 use crate::components::shell::{Shortcuts, Theme};
-use crate::form::FormHandle;
+use crate::form::{FormHandle, RevisionInput};
 use crate::kit::{Button, Card, ErrorSummary, Fact, Facts, Field, Form, FormRow, PageHeader, Tab, Tabs, TextInput};
 use crate::moment::Moment;
 use crate::server_functions::accounts::{ChangePassword, EndSession, SetCodeHostNames};
@@ -244,6 +245,7 @@ fn CodeHostsCard(names: CodeHostNames) -> impl IntoView {
         >
             <Form action={form::action::<SetCodeHostNames>()}>
                 <ErrorSummary errors=form.problems(&[("github", t!(account.github_name)), ("gitlab", t!(account.gitlab_name))]) />
+                <RevisionInput record=revisions::Record::CodeHostNames form />
                 <FormRow>
                     <Field name="github" label=t!(account.github_name) error=form.error("github")>
                         <TextInput value=github placeholder="octocat" autocomplete="off" />

@@ -10,7 +10,7 @@ use service::policies::ChangeSubject;
 use words::view;
 
 use super::{data, policy_breadcrumbs};
-use crate::components::policies::editor::{EditedVersion, NewPolicyDefaults, PolicyEditor, PolicyEditorOptions};
+use crate::components::policies::editor::{NewPolicyDefaults, PolicyEditor, PolicyEditorOptions};
 use crate::form::{self, FormState};
 use crate::kit::{Notice, PageHeader, Tone};
 use crate::pages::pending_change::WaitingChanges;
@@ -67,8 +67,7 @@ fn render(
         None => t!(editor.place_organization).to_owned(),
     };
     let bound: Vec<String> = policy.bindings.iter().map(name).collect();
-    let edited = EditedVersion { id, base: base_version(&form, policy.version) };
-    let conflict_notice = form.has_edit_conflict().then(|| {
+    let conflict_notice = form.is_outdated().then(|| {
         let href = format!("/approval-policies/{id}/versions");
         view! {
             <Notice tone=Tone::Warn title=t!(editor.conflict_title) live=true>
@@ -92,7 +91,7 @@ fn render(
                 preview
                 replay
                 options
-                edited=Some(edited)
+                edited=Some(id)
                 bound_to=bound
                 comparison
                 action={form::action::<SavePolicy>()}
@@ -107,13 +106,4 @@ fn render(
 fn submitted_form() -> FormState {
     let form = form::state_for::<SavePolicy>();
     if form.refused.is_some() { form } else { form::state_for::<PreviewPolicy>() }
-}
-
-/// Returns the version that the form is based on. After a version conflict was reported, editing continues from the
-/// current version.
-fn base_version(form: &FormState, current: u32) -> u32 {
-    if form.has_edit_conflict() {
-        return current;
-    }
-    form.value("baseVersion", &current.to_string()).parse().unwrap_or(current)
 }

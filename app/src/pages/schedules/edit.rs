@@ -55,10 +55,7 @@ async fn load(id: Option<ScheduleId>) -> Result<EditorPageData, AppError> {
     };
     let mut form = form::state_for_row::<SaveSchedule>("id", &fields.id);
     if form.refused.is_some() {
-        // After a conflict, the message has told the user. Saving again replaces the other version.
-        let current = form.has_edit_conflict().then_some(fields.base_version);
         fields = ScheduleForm::from(&form);
-        fields.base_version = current.unwrap_or(fields.base_version);
     } else if id.is_none() {
         fields.timezone = Moment::load_in_organization().await?.zone.name().to_owned();
         fields.places = vec![PRODUCTION.to_owned()];

@@ -7,6 +7,7 @@ use governance::wire::directory::{ClusterView, EnvironmentView};
 use leptos::prelude::*;
 use service::directory::{clusters, environments, members};
 use service::policies::ChangeSubject;
+use service::revisions::Record;
 use words::view;
 
 use crate::components::policies::RequiredReasonField;
@@ -15,7 +16,7 @@ use crate::components::settings::ConfirmCoverageLoss;
 use crate::components::settings::{
     DestructiveActionCard, ENVIRONMENT_LABELS, EnvironmentFields, FreezeCard, format_labels,
 };
-use crate::form::FormHandle;
+use crate::form::{FormHandle, RevisionInput};
 use crate::kit::{Button, Card, ErrorSummary, Fact, Facts, Form};
 use crate::moment::Moment;
 use crate::pages::pending_change::WaitingChanges;
@@ -122,12 +123,14 @@ fn EditEnvironment(
     can_manage_policies: bool,
 ) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<UpdateEnvironment>());
+    let record = Record::Environment(environment.id.into());
     let cluster = environment.cluster.map(|cluster| cluster.id.to_string()).unwrap_or_default();
     let description = if can_manage_policies { "" } else { t!(environments.needs_permission) };
     view! {
         <Card title=t!(environments.edit_title) description>
             <Form action={form::action::<UpdateEnvironment>()}>
                 <ErrorSummary errors=form.problems(&ENVIRONMENT_LABELS) />
+                <RevisionInput record form />
                 <input type="hidden" name="id" value=environment.id.to_string() />
                 <EnvironmentFields
                     form

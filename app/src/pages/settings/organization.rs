@@ -6,6 +6,7 @@ use governance::{Permission, Superseding};
 use leptos::prelude::*;
 use service::directory::organization;
 use service::policies::ChangeSubject;
+use service::revisions::Record;
 use service::{break_glass, retention};
 use words::view;
 
@@ -14,7 +15,7 @@ use crate::components::policies::RequiredReasonField;
 use crate::components::settings::{MessagesCard, MessagesForm};
 use crate::components::settings::{RetentionCard, RetentionForm, SettingsFrame, SettingsSection};
 use crate::components::zones::ZoneList;
-use crate::form::FormHandle;
+use crate::form::{FormHandle, RevisionInput};
 use crate::kit::{
     Button, Card, Checkbox, Choice, ChoiceLayout, Code, ErrorSummary, Fact, Facts, Field, Form, FormRow, Glyph,
     LinkButton, NumberInput, RadioGroup, TextInput, Variant,
@@ -120,6 +121,7 @@ fn EditOrganization(organization: OrganizationView) -> impl IntoView {
         <Card>
             <Form action={form::action::<UpdateOrganization>()}>
                 <ErrorSummary errors=form.problems(&labels) />
+                <RevisionInput record=Record::Organization form />
                 <FormRow>
                     <Field
                         name="name"

@@ -12,12 +12,11 @@ use super::form::PolicyForm;
 use crate::session::{caller, system};
 use crate::{AppError, form};
 
-/// Saves a new version if anything changed, and adds a binding if one was selected. Fails if someone else saved a
-/// version after `base_version`. `confirmed` (a digest) and `understood` (a typed phrase) accept a lockout warning.
+/// Saves a new version if anything changed, and adds a binding if one was selected. `confirmed` (a digest) and
+/// `understood` (a typed phrase) accept a lockout warning.
 #[server(endpoint = "policies/save")]
 pub async fn save_policy(
     id: TemplateId,
-    #[server(rename = "baseVersion")] base_version: u32,
     #[server(default)] reason: String,
     #[server(default)] confirmed: Option<Digest>,
     #[server(default)] understood: String,
@@ -25,7 +24,7 @@ pub async fn save_policy(
 ) -> Result<(), AppError> {
     let confirm = crate::components::policies::locked_out::confirmed_digest(confirmed, &understood);
     let new_binding = policy.place().map_err(service::Error::from)?.map(place_body);
-    let body = VersionBody { base_version: Some(base_version), policy: policy.into_body(), reason, confirm };
+    let body = VersionBody { base_version: None, policy: policy.into_body(), reason, confirm };
     let saved = service::policies::save(&system()?, &caller().await?, id, &body, new_binding.as_ref()).await?;
     finish_save(&saved, &format!("/approval-policies/{id}")).await
 }

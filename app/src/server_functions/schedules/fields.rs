@@ -38,7 +38,6 @@ pub struct FormFacts {
 pub struct ScheduleForm {
     /// Empty for a new schedule.
     pub id: String,
-    pub base_version: String,
     /// What a button other than "Save" asks for.
     pub intent: String,
     pub name: String,
@@ -178,7 +177,7 @@ impl ScheduleForm {
             schedule: ScheduleBody { name, description, timezone, actions, except_actions, windows },
             bindings: enforced.chain(observed.iter().map(|place| parse_place(place, Mode::Observe))).collect(),
             environments: Some(limit),
-            base_version: self.base_version.parse().ok(),
+            base_version: None,
             reason: self.reason,
         })
     }
@@ -189,7 +188,6 @@ impl From<&FormState> for ScheduleForm {
         let (one, many) = (|name| form.value(name, ""), |name| form.values(name, &[]));
         Self {
             id: one("id"),
-            base_version: one("baseVersion"),
             intent: one("intent"),
             name: one("name"),
             description: one("description"),
@@ -220,7 +218,7 @@ impl From<&FormState> for ScheduleForm {
 
 impl ScheduleForm {
     pub fn from_view(view: ScheduleView, facts: &FormFacts) -> Self {
-        let ScheduleView { id, version, schedule, bindings, environments, .. } = view;
+        let ScheduleView { id, schedule, bindings, environments, .. } = view;
         let places = |mode: Mode| {
             let mut places: Vec<_> = bindings.iter().filter(|binding| binding.mode == mode).map(place_value).collect();
             if !environments.is_empty()
@@ -240,7 +238,6 @@ impl ScheduleForm {
         };
         let mut form = Self {
             id: id.to_string(),
-            base_version: version.to_string(),
             name: schedule.name,
             description: schedule.description,
             timezone: schedule.timezone.unwrap_or_default(),

@@ -257,11 +257,16 @@ impl Store {
     /// Begins a write for a caller: locks their organization, then checks that they can still act. Revoking access
     /// needs the same lock, so a revocation is either seen here or comes after the commit. Only write transactions that
     /// begin here can check permissions.
+    ///
+    /// Fails with [`Error::Outdated`] if the caller's form shows values that have changed since.
     pub async fn write_as(&self, caller: &Caller) -> Result<Tx, Error> {
         let tx = self.write_in(caller.organization).await?;
         let snapshot = snapshot_for_change(&tx, caller.organization).await.map_err(unauthenticated_if_missing)?;
         snapshot.facts.authenticate(caller)?;
         tx.0.locked_snapshot.get_or_init(|| snapshot);
+        if let Some(revision) = caller.revision {
+            Box::pin(revision.check(&tx, caller)).await?;
+        }
         Ok(tx)
     }
 }

@@ -23,6 +23,7 @@ use governance::support::names::sort_key;
 use governance::wire::comparisons::ComparisonView;
 use governance::wire::replays::ReplayView;
 use leptos::prelude::*;
+use service::revisions::Record;
 use words::view;
 
 use self::comparison::LiveComparison;
@@ -33,7 +34,7 @@ use super::LockoutConfirmation;
 use crate::AppError;
 use crate::components::editor::{EDITOR_FIELD_LABELS, EditorPreview, message_with_labels};
 use crate::components::picker::{PickerKind, SuggestionList};
-use crate::form::{FormHandle, FormState, IdempotencyKeyInput};
+use crate::form::{FormHandle, FormState, IdempotencyKeyInput, RevisionInput};
 use crate::kit::{Button, Choice, ErrorSummary, Form, LinkButton, Variant};
 use crate::server_functions::policies::form::PolicyForm;
 use crate::server_functions::policies::preview::PREVIEW_STATUS;
@@ -45,14 +46,6 @@ pub use crate::components::picker::PickerSuggestion;
 
 /// The form's element id. The preview's buttons are outside the form, and use this id to submit it.
 const POLICY_FORM_ID: &str = "policy";
-
-/// The existing policy that is being edited.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct EditedVersion {
-    pub id: TemplateId,
-    /// The version that the form was loaded from.
-    pub base: u32,
-}
 
 /// Initial form values for a new policy that aren't part of the policy body.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -74,7 +67,7 @@ pub fn PolicyEditor(
     options: PolicyEditorOptions,
     /// `None` when creating a policy.
     #[prop(optional_no_strip)]
-    edited: Option<EditedVersion>,
+    edited: Option<TemplateId>,
     /// The names of the resources that the edited policy is bound to.
     #[prop(optional)]
     bound_to: Vec<String>,
@@ -98,7 +91,7 @@ pub fn PolicyEditor(
     // The server answers a preview like a refused form, but with `PREVIEW_STATUS`, so that isn't an error.
     let previewed = form.refused.as_ref().is_some_and(|refused| refused.status == PREVIEW_STATUS);
     // If someone else saved a version first, the page itself reports the conflict and links to the changes.
-    let has_conflict = form.has_edit_conflict();
+    let has_conflict = form.is_outdated();
     let is_untouched = form.refused.is_none();
     let lockout = view! { <LockoutConfirmation form=form.clone() /> };
     let form = with_field_labels(form);
@@ -120,6 +113,7 @@ pub fn PolicyEditor(
         bind::bind_step(&state, bound_to),
     ];
     let suggestions = suggestion_lists(&state.options);
+    let form = state.form;
 
     let note = previewed.then(|| view! { <p class="text-sm text-muted">{t!(editor.not_saved_yet)}</p> });
     view! {
@@ -129,7 +123,7 @@ pub fn PolicyEditor(
                 <button type="submit" hidden=true></button>
                 <ErrorSummary errors=problems />
                 {lockout}
-                {hidden_fields(edited)}
+                {hidden_fields(edited, form)}
                 <div class="card policy-editor">
                     {steps}
                     <div class="policy-buttons">
@@ -149,11 +143,11 @@ pub fn PolicyEditor(
     }
 }
 
-fn hidden_fields(edited: Option<EditedVersion>) -> AnyView {
-    let Some(EditedVersion { id, base }) = edited else { return view! { <IdempotencyKeyInput /> }.into_any() };
+fn hidden_fields(edited: Option<TemplateId>, form: FormHandle) -> AnyView {
+    let Some(id) = edited else { return view! { <IdempotencyKeyInput /> }.into_any() };
     view! {
         <input type="hidden" name="id" value=id.to_string() />
-        <input type="hidden" name="baseVersion" value=base.to_string() />
+        <RevisionInput record=Record::Policy(id) form />
     }
     .into_any()
 }

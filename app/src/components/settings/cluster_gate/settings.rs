@@ -6,11 +6,12 @@ use governance::ids::ClusterId;
 use governance::wire::cluster_gates::{ClusterGateBody, ClusterGateView};
 use leptos::prelude::*;
 use service::cluster_gates::GateState;
+use service::revisions::Record;
 use words::view;
 
 use super::status::ModeFields;
 use super::users::{SeenUsers, seen_field};
-use crate::form::{self, FormHandle};
+use crate::form::{self, FormHandle, RevisionInput};
 use crate::kit::{
     Button, Card, Checkbox, Disclosure, ErrorSummary, Fact, Facts, Field, Form, TextArea, TextInput, Variant,
 };
@@ -121,6 +122,7 @@ pub fn GateForm(cluster: ClusterId, gate: ClusterGateView, state: GateState, mom
     view! {
         <Form action={form::action::<UpdateGate>()}>
             <ErrorSummary errors />
+            <RevisionInput record=Record::ClusterGate(cluster) form />
             <input type="hidden" name="id" value=cluster.to_string() />
             <Card title=t!(cluster_gate.namespaces_title)>{namespaces}</Card>
             <Card title=t!(cluster_gate.users_title) description=t!(cluster_gate.users_text) id="seen">

@@ -4,6 +4,7 @@ use governance::Place;
 use governance::delivery::execution::DEFAULT_LIMIT_MINUTES;
 use governance::wire::executors::{ExecutionRow, ExecutorChange, ExecutorView};
 use leptos::prelude::*;
+use service::revisions::Record;
 use words::view;
 
 use super::{ExecutionTable, ExecutorFields, FIELD_LABELS};
@@ -11,7 +12,7 @@ use crate::components::OneTimeSecretCard;
 use crate::components::settings::DestructiveActionCard;
 use crate::components::settings::webhooks::{RotateSecretCard, poll_delay_ms};
 use crate::form;
-use crate::form::{FormHandle, IdempotencyKeyInput};
+use crate::form::{FormHandle, IdempotencyKeyInput, RevisionInput};
 use crate::kit::{Button, Card, Checkbox, Disclosure, ErrorSummary, Form, Variant};
 use crate::moment::Moment;
 use crate::server_functions::executors::{CreateExecutor, DeleteExecutor, RotateExecutorSecret, UpdateExecutor};
@@ -74,6 +75,7 @@ fn AddExecutorCard(place: Place) -> impl IntoView {
 #[component]
 fn ExecutorDetails(executor: ExecutorView, recent_executions: Vec<ExecutionRow>, moment: Moment) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<UpdateExecutor>());
+    let record = Record::Executor(executor.id);
     let stored = ExecutorChange {
         url: executor.url.clone(),
         actions: executor.actions.iter().map(|action| action.key().to_owned()).collect(),
@@ -98,6 +100,7 @@ fn ExecutorDetails(executor: ExecutorView, recent_executions: Vec<ExecutionRow>,
                 <p>{state}</p>
                 <Form action={form::action::<UpdateExecutor>()}>
                     <ErrorSummary errors=form.problems(&FIELD_LABELS) />
+                    <RevisionInput record form />
                     <input type="hidden" name="id" value=executor.id.to_string() />
                     <ExecutorFields form stored />
                     <Checkbox

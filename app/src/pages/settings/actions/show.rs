@@ -7,6 +7,7 @@ use governance::wire::actions::ActionView;
 use governance::{Action, Executor, Permission, Scope};
 use leptos::prelude::*;
 use service::policies::ChangeSubject;
+use service::revisions::Record;
 use words::view;
 
 use super::new_policy_url;
@@ -15,7 +16,7 @@ use crate::app_error::backticks_to_quotes;
 use crate::components::requests::badges::RiskBadge;
 use crate::components::settings::actions::{ACTION_FORM_ID, ACTION_LABELS, ActionFields};
 use crate::components::settings::{DestructiveActionCard, LinkChips, SettingsFrame, SettingsSection};
-use crate::form::FormHandle;
+use crate::form::{FormHandle, RevisionInput};
 use crate::kit::{
     Badge, Button, Card, Code, CodeBlock, CopyButton, ErrorSummary, Fact, Facts, Form, Glyph, LinkButton, Notice, Tone,
     Variant,
@@ -78,7 +79,7 @@ fn render(
         view! { <p class="mt-3 text-muted">{rich!(credentials.people_link, link)}</p> }
     });
     let editable = stored.is_some();
-    let edit = stored.map(|stored| view! { <EditAction name=title.clone() stored /> });
+    let edit = stored.map(|stored| view! { <EditAction key name=title.clone() stored /> });
     let restore = archived.then(|| view! { <ArchivedNotice key can_restore=can_manage /> });
     view! {
         <SettingsFrame
@@ -164,7 +165,7 @@ fn pipeline_example(action: &ActionView) -> impl IntoView + use<> {
 }
 
 #[component]
-fn EditAction(name: String, stored: ActionBody) -> impl IntoView {
+fn EditAction(key: Action, name: String, stored: ActionBody) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<UpdateAction>());
     let target = stored.key.clone();
     view! {
@@ -172,6 +173,7 @@ fn EditAction(name: String, stored: ActionBody) -> impl IntoView {
         <Card title=t!(own_actions.edit_title) description=t!(own_actions.edit_description)>
             <Form action={form::action::<UpdateAction>()} id=ACTION_FORM_ID>
                 <ErrorSummary errors=form.problems(&ACTION_LABELS) />
+                <RevisionInput record=Record::Action(key) form />
                 <ActionFields form stored=Some(stored) />
                 <div class="actions"><Button variant=Variant::Primary>{t!(own_actions.save)}</Button></div>
             </Form>

@@ -10,6 +10,7 @@ use leptos::prelude::*;
 use service::cluster_gates::{self, GateState};
 use service::directory::{clusters, environments, production};
 use service::policies::ChangeSubject;
+use service::revisions::Record;
 use words::view;
 
 use super::LABELS;
@@ -21,7 +22,7 @@ use crate::components::settings::{
     AccessCard, AccessChoices, ClusterFields, DestructiveActionCard, LinkChips, SettingsFrame, SettingsSection,
     format_labels,
 };
-use crate::form::FormHandle;
+use crate::form::{FormHandle, RevisionInput};
 use crate::kit::{Button, Card, Code, ErrorSummary, Fact, Facts, Form, Glyph, LinkButton, Variant};
 use crate::pages::pending_change::WaitingChanges;
 use crate::pages::settings::executor::load_executor;
@@ -112,6 +113,7 @@ fn render(
 #[component]
 fn EditCluster(cluster: ClusterView, is_production: bool) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<UpdateCluster>());
+    let record = Record::Cluster(cluster.id.into());
     let id = cluster.id.to_string();
     let stored = ClusterBody {
         slug: cluster.slug,
@@ -125,6 +127,7 @@ fn EditCluster(cluster: ClusterView, is_production: bool) -> impl IntoView {
         <Card title=t!(clusters.edit_title)>
             <Form action={form::action::<UpdateCluster>()}>
                 <ErrorSummary errors=form.problems(&LABELS) />
+                <RevisionInput record form />
                 <input type="hidden" name="id" value=id />
                 <ClusterFields form stored is_production />
                 <RequiredReasonField form id="cluster-reason" />

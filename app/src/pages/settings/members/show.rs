@@ -15,6 +15,7 @@ use service::accounts::providers::ProviderManagedFields;
 use service::delegations;
 use service::directory::{members, org_roles, teams};
 use service::resource_access::team_projects;
+use service::revisions::Record;
 use service::service_accounts;
 use words::view;
 
@@ -23,7 +24,7 @@ use crate::components::settings::{
     ConfirmImpact, DangerCard, DeactivatedBadge, DuplicateCard, EraseCard, LinkChips, ManagedFields, MemberFacts,
     MembershipFields, SeenTokens, SettingsFrame, SettingsSection,
 };
-use crate::form::FormHandle;
+use crate::form::{FormHandle, RevisionInput};
 use crate::kit::{Button, Card, ErrorSummary, Field, Form, Glyph, LinkButton, TextInput, Variant};
 use crate::moment::Moment;
 use crate::server_functions::delegations::EndDelegation;
@@ -195,6 +196,7 @@ fn EditCard(
         <Card title=t!(members.edit_title)>
             <Form action={form::action::<UpdateMember>()}>
                 <ErrorSummary errors=form.problems(&[("name", t!(members.name)), ("orgRoles", t!(members.org_roles)), ("teams", t!(members.teams))]) />
+                <RevisionInput record=Record::Member(id) form />
                 <input type="hidden" name="id" value=member.id.to_string() />
                 {name}
                 <MembershipFields form team_ids=in_teams role_ids=with_roles teams roles />

@@ -8,6 +8,7 @@ use service::directory::{clusters, projects};
 use service::policies::ChangeSubject;
 use service::resource_access;
 use service::resource_access::Staffing;
+use service::revisions::Record;
 use words::view;
 
 use super::{LABELS, environment_links};
@@ -16,7 +17,7 @@ use crate::components::settings::executors::{ExecutionSection, ExecutionSectionD
 use crate::components::settings::{
     AccessCard, AccessChoices, DestructiveActionCard, DuplicateNamesNotice, EnvironmentsCard, LinkChips, ProjectFields,
 };
-use crate::form::FormHandle;
+use crate::form::{FormHandle, RevisionInput};
 use crate::kit::{Button, Card, Code, ErrorSummary, Fact, Facts, Field, Form, Notice, TextArea, Tone};
 use crate::pages::pending_change::WaitingChanges;
 use crate::pages::settings::executor::load_executor;
@@ -102,11 +103,13 @@ fn staffing_warnings(Staffing { teams, approvers, has_pipeline, .. }: Staffing) 
 #[component]
 fn EditProject(project: ProjectView) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<UpdateProject>());
+    let record = Record::Project(project.id.into());
     let stored = ProjectBody { slug: project.slug, name: project.name, aliases: Some(project.aliases) };
     view! {
         <Card title=t!(projects.edit_title)>
             <Form action={form::action::<UpdateProject>()}>
                 <ErrorSummary errors=form.problems(&LABELS) />
+                <RevisionInput record form />
                 <input type="hidden" name="id" value=project.id.to_string() />
                 <ProjectFields form stored />
                 <div class="actions"><Button>{t!(projects.save)}</Button></div>

@@ -8,6 +8,7 @@ use governance::wire::service_accounts::{ServiceAccountBody, ServiceAccountView}
 use governance::{CodeHost, Permission};
 use leptos::prelude::*;
 use service::directory::teams;
+use service::revisions::Record;
 use service::service_accounts;
 use words::view;
 
@@ -18,7 +19,7 @@ use crate::components::settings::{
     AccountAccess, DeactivatedBadge, ROTATE_LABELS, ServiceAccountFields, SettingsFrame, SettingsSection, TokenRow,
     lifetime_choices,
 };
-use crate::form::{FormHandle, IdempotencyKeyInput};
+use crate::form::{FormHandle, IdempotencyKeyInput, RevisionInput};
 use crate::kit::{
     Button, Card, Checkbox, Choice, Column, Disclosure, ErrorSummary, Field, Form, FormRow, Glyph, Select, Table,
     TextInput, Variant,
@@ -255,6 +256,7 @@ fn NewToken(account: String, first: bool) -> impl IntoView {
 #[component]
 fn EditCard(account: ServiceAccountView, teams: Vec<Ref>) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<UpdateServiceAccount>());
+    let record = Record::ServiceAccount(account.id.into());
     let id = account.id.to_string();
     let active = form.is_selected("active", "true", account.active);
     let stored = ServiceAccountBody {
@@ -267,6 +269,7 @@ fn EditCard(account: ServiceAccountView, teams: Vec<Ref>) -> impl IntoView {
         <Card title=t!(service_accounts.edit_title)>
             <Form action={form::action::<UpdateServiceAccount>()}>
                 <ErrorSummary errors=form.problems(&LABELS) />
+                <RevisionInput record form />
                 <input type="hidden" name="id" value=id />
                 <ServiceAccountFields form stored teams />
                 <Checkbox

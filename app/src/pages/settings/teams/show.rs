@@ -8,6 +8,7 @@ use leptos::prelude::*;
 use service::accounts::providers::ProviderManagedFields;
 use service::directory::teams;
 use service::resource_access::team_projects;
+use service::revisions::Record;
 use words::view;
 
 use super::LABELS;
@@ -15,7 +16,7 @@ use crate::components::settings::{
     ConfirmImpact, DestructiveActionCard, ErrorOrImpactConfirmation, LinkChips, ManagedFields, SettingsFrame,
     SettingsSection, TeamFields,
 };
-use crate::form::FormHandle;
+use crate::form::{FormHandle, RevisionInput};
 use crate::kit::{Button, Card, ErrorSummary, Form, Variant};
 use crate::pages::people::load_all_members;
 use crate::server_functions::teams::{DeleteTeam, UpdateTeam};
@@ -67,6 +68,7 @@ async fn load() -> Result<PageData, AppError> {
 #[component]
 fn EditTeam(team: TeamView, members: Vec<MemberView>, managed: ProviderManagedFields) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<UpdateTeam>());
+    let record = Record::Team(team.id.into());
     let managing_provider = |id| managed.team(MemberId(id), team.id.into());
     let provider = members.iter().find_map(|member| managing_provider(member.id)).unwrap_or_default().to_owned();
     let (managed_members, members): (Vec<_>, Vec<_>) =
@@ -92,6 +94,7 @@ fn EditTeam(team: TeamView, members: Vec<MemberView>, managed: ProviderManagedFi
         <Card>
             <Form action={form::action::<UpdateTeam>()}>
                 <ErrorSummary errors=form.problems(&LABELS) />
+                <RevisionInput record form />
                 <input type="hidden" name="id" value=team.id.to_string() />
                 <TeamFields form stored members />
                 <ManagedFields provider managed_names=what hidden_fields=kept />

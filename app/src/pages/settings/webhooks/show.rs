@@ -6,6 +6,7 @@ use governance::wire::Page;
 use leptos::prelude::*;
 use messages::webhooks::{DeliveryState, DeliveryView, WebhookBody, WebhookView};
 use service::page::PageRequest;
+use service::revisions::Record;
 use service::webhooks;
 use words::view;
 
@@ -15,7 +16,7 @@ use crate::components::settings::webhooks::{
     delivery_state_label, poll_delay_ms,
 };
 use crate::components::settings::{DestructiveActionCard, SettingsFrame, SettingsSection};
-use crate::form::FormHandle;
+use crate::form::{FormHandle, RevisionInput};
 use crate::kit::{Button, Card, EmptyState, ErrorSummary, Form, Glyph, Pagination, Tab, Tabs, Variant};
 use crate::moment::Moment;
 use crate::pages::link::link;
@@ -95,6 +96,7 @@ fn render(data: WebhookPageData) -> impl IntoView {
 #[component]
 fn EditWebhook(webhook: WebhookView, targets: TargetChoices) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<UpdateWebhook>());
+    let record = Record::Webhook(webhook.id);
     let id = webhook.id.to_string();
     let format = webhook.format;
     // A Slack webhook's URL is a secret, so its redacted form appears only as a hint. An empty field keeps the URL.
@@ -115,6 +117,7 @@ fn EditWebhook(webhook: WebhookView, targets: TargetChoices) -> impl IntoView {
         <Card title=t!(webhooks.settings)>
             <Form action={form::action::<UpdateWebhook>()}>
                 <ErrorSummary errors=form.problems(&LABELS) />
+                <RevisionInput record form />
                 <input type="hidden" name="id" value=id />
                 <WebhookFields form stored redacted_url=keeps targets />
                 <div class="actions"><Button variant=Variant::Primary>{t!(webhooks.save)}</Button></div>

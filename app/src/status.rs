@@ -7,13 +7,18 @@ use service::Error;
 use crate::AppError;
 use crate::app_error::backticks_to_quotes;
 pub(crate) use crate::app_error::to_sentence;
+use crate::form::form_state::OUTDATED_STATUS;
 
 /// Returns the HTTP status code for an error.
 pub fn status(error: &Error) -> u16 {
     match error {
         Error::Refused(refusal) => match refusal {
             Refusal::RequestNotFound | Refusal::ClaimNotFound => 404,
-            Refusal::NotEligible | Refusal::StepUpRequired | Refusal::MayNot(_) | Refusal::OwnSession => 403,
+            Refusal::NotEligible
+            | Refusal::SamePerson(_)
+            | Refusal::StepUpRequired
+            | Refusal::MayNot(_)
+            | Refusal::OwnSession => 403,
             Refusal::AlreadyReviewed
             | Refusal::NotYourTurn(_)
             | Refusal::Closed(_)
@@ -43,7 +48,7 @@ pub fn status(error: &Error) -> u16 {
         | Error::TokenForbidden(_)
         | Error::OwnersOnly
         | Error::NotYourToken => 403,
-        Error::Conflict(_) | Error::Unconfirmed(_) => 409,
+        Error::Conflict(_) | Error::Outdated | Error::Unconfirmed(_) => 409,
         Error::TooMany(_) | Error::RateLimited(_) => 429,
         Error::Busy | Error::Unavailable(_) => 503,
         Error::Internal(_) => 500,
@@ -84,6 +89,7 @@ impl From<Error> for AppError {
             Error::Unconfirmed(impact) => {
                 Self { impact: Some(Box::new(impact)), ..Self::new(code, t!(problems.unconfirmed)) }
             }
+            Error::Outdated => Self::new(OUTDATED_STATUS, to_sentence(&error.to_string())),
             Error::Internal(_) => {
                 let id = error.log("failed to serve a page or form");
                 Self::new(code, t!(problems.internal_with_id, id))

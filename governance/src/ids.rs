@@ -84,6 +84,8 @@ ids! {
     FollowUpId,
     /// An API token.
     TokenId,
+    /// One secret of a service account's token, or a trusted pipeline.
+    SecretId,
     /// An invitation to join an organization.
     InvitationId,
     /// A webhook that receives events.

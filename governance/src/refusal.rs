@@ -347,6 +347,9 @@ pub enum Refusal {
     /// The reviewer is eligible for none of the matched policies.
     #[error("{}", t!(refusals.not_eligible))]
     NotEligible,
+    /// Something unconfirmed makes one person of the reviewer and someone else. Holds sentences that say who can confirm.
+    #[error("{0}")]
+    SamePerson(String),
     /// Each member can review a request only once.
     #[error("{}", t!(refusals.already_reviewed))]
     AlreadyReviewed,
@@ -445,6 +448,7 @@ impl Refusal {
         match self {
             Self::RequestNotFound => "request-not-found",
             Self::NotEligible => "not-eligible",
+            Self::SamePerson(_) => "same-person",
             Self::AlreadyReviewed => "already-reviewed",
             Self::Closed(_) => "closed",
             Self::NotYourTurn(_) => "not-your-turn",

@@ -108,6 +108,7 @@ mod m0088_ruled_out_dangers;
 mod m0089_headlines;
 mod m0090_handled_mails;
 mod m0091_policy_guards;
+mod m0092_makers;
 mod postgres_faults;
 mod postgres_options;
 
@@ -211,6 +212,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0089_headlines::Migration),
             Box::new(m0090_handled_mails::Migration),
             Box::new(m0091_policy_guards::Migration),
+            Box::new(m0092_makers::Migration),
         ]
     }
 }

@@ -116,11 +116,18 @@ pub enum AdminCommand {
         #[arg(long, required = true, help = t!(help.admin_reset_secrets_key_is_lost))]
         key_is_lost: bool,
     },
+    #[command(about = t!(help.admin_confirm))]
+    Confirm {
+        #[arg(help = t!(help.admin_confirm_account))]
+        account: Option<String>,
+        #[arg(long, help = t!(help.admin_which_organization))]
+        organization: Option<String>,
+    },
     #[command(about = t!(help.admin_unbind))]
     Unbind {
         #[arg(help = t!(help.admin_unbind_policy))]
         policy: Option<String>,
-        #[arg(long, help = t!(help.admin_unbind_organization))]
+        #[arg(long, help = t!(help.admin_which_organization))]
         organization: Option<String>,
     },
 }

@@ -23,8 +23,8 @@ use service::{directory, service_accounts};
 use tokio::net::TcpListener;
 
 /// A mock issuer of ID tokens, like GitHub's.
-struct MockIssuer {
-    url: String,
+pub struct MockIssuer {
+    pub url: String,
     /// The initial key ID, followed by one entry per key fetch or rotation. The last entry is the current ID.
     key_ids: Arc<Mutex<Vec<&'static str>>>,
     /// Whether the key endpoint responds with an error.
@@ -40,7 +40,7 @@ fn current_key_id(kids: &Mutex<Vec<&'static str>>) -> &'static str {
     kids.lock().unwrap().last().copied().unwrap()
 }
 
-async fn start_mock_issuer() -> MockIssuer {
+pub async fn start_mock_issuer() -> MockIssuer {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());
     let kids = Arc::new(Mutex::new(vec!["first"]));
@@ -68,7 +68,7 @@ impl MockIssuer {
     }
 
     /// Returns an ID token for a job that Bo started on the `main` branch of acme/shop. `claims` override the defaults.
-    fn id_token(&self, site: &Site, id: &str, claims: &Value) -> String {
+    pub fn id_token(&self, site: &Site, id: &str, claims: &Value) -> String {
         let now = site.system.now().timestamp();
         let mut all = json!({
             "iss": self.url, "aud": site.system.base_url(), "sub": "repo:acme/shop:ref:refs/heads/main", "jti": id,

@@ -1,8 +1,9 @@
 //! The authenticated caller of an operation, and checks of its token scopes.
 
 use crate::Error;
+use crate::store::revisions::Revision;
 use governance::event::Actor;
-use governance::ids::{MemberId, OrganizationId, TokenId};
+use governance::ids::{MemberId, OrganizationId, SecretId, TokenId};
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::Viewer;
 use governance::{Confirmation, Permission, Roster};
@@ -18,12 +19,16 @@ pub struct Caller {
     pub on_page: bool,
     /// The caller's recent second-factor confirmation, if any.
     pub confirmed: Option<Confirmation>,
+    /// The revision of the record that the caller's form edits.
+    pub revision: Option<Revision>,
 }
 
 /// The API token that authenticated a caller.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TokenCaller {
     pub id: TokenId,
+    /// The service account's secret that was presented, if its maker is known.
+    pub secret: Option<SecretId>,
     pub scopes: Vec<TokenScope>,
     /// The names that identify the person who started the CI job, if the job's ID token proved them.
     pub started_by: Option<Vec<String>>,
@@ -33,7 +38,7 @@ impl Caller {
     /// Creates the caller for a member who has no session, such as the recipient of a message.
     pub(crate) fn for_member(organization: OrganizationId, member: MemberId, roster: &Roster) -> Self {
         let name = roster.member_name(member).to_owned();
-        Self { organization, member, name, token: None, on_page: false, confirmed: None }
+        Self { organization, member, name, token: None, on_page: false, confirmed: None, revision: None }
     }
 
     pub fn actor(&self) -> Actor {

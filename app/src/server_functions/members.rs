@@ -1,11 +1,13 @@
 //! Server functions that manage members, including duplicates: two members who turn out to be the same person.
 
-use governance::ids::MemberId;
+use governance::ids::{MemberId, RequestId};
 use governance::payloads::payload::Digest;
 use governance::wire::directory::MemberBody;
 use governance::wire::privacy::ErasureBody;
 use leptos::prelude::*;
+use service::accounts::confirmations;
 use service::directory::{duplicates, erasure, members};
+use uuid::Uuid;
 
 use crate::session::{caller, system};
 use crate::{AppError, form};
@@ -48,6 +50,18 @@ pub async fn reactivate_member(id: MemberId) -> Result<(), AppError> {
     let body = MemberBody { active: Some(true), ..MemberBody::default() };
     let member = members::update(&system()?, &caller().await?, id, body, None).await?;
     form::redirect_with_notice(&format!("/settings/members/{id}"), &t!(members.was_reactivated, name = member.name));
+    Ok(())
+}
+
+/// Confirms accounts and tokens, and returns to the `request` that they blocked, if any.
+#[server(endpoint = "members/confirm")]
+pub async fn confirm_members(
+    #[server(default)] ids: Vec<Uuid>,
+    #[server(default)] request: Option<RequestId>,
+) -> Result<(), AppError> {
+    confirmations::confirm(&system()?, &caller().await?, &ids).await?;
+    let page = request.map_or_else(|| "/settings/members".to_owned(), |id| format!("/approvals/{id}"));
+    form::redirect_with_notice(&page, t!(members.confirmed));
     Ok(())
 }
 

@@ -85,6 +85,7 @@ impl Reading {
                 t!(requests.latest_comment, name = latest.by, text = cut(&latest.text, MAX_COMMENT_CHARS))
             }),
         );
+        warnings.extend(context.unconfirmed.as_ref().map(|one| format!("{} {}", one.describe(), one.confirmers)));
         notes.extend(context.co_requester.as_ref().map(|other| t!(requests.co_requester, name = other.name)));
         for other in &context.unfinished {
             notes.push(t!(requests.unfinished, number = other.number, state = super::human::state_word(other.state)));

@@ -64,7 +64,7 @@ impl FollowUp {
 impl Session {
     /// Returns whether a member is one of the `requesters` whose requests a session bypassed, and so can't review it.
     pub fn involves(member: MemberId, requesters: &[MemberId], roster: &Roster) -> bool {
-        requesters.iter().any(|requester| roster.counted_as(*requester) == roster.counted_as(member))
+        requesters.iter().any(|requester| roster.is_one_person(*requester, member))
     }
 
     /// Checks that a member can review the session. `reviewed` is true if it already has a review.
@@ -83,6 +83,9 @@ impl Session {
         }
         if !roster.has_permission(by, Permission::BreakGlassReview) {
             return Err(Refusal::MayNot(Permission::BreakGlassReview));
+        }
+        if let Some(link) = roster.find_link(by, self.holder) {
+            return Err(roster.refuse_as_one_person(link));
         }
         if reviewed {
             return Err(Refusal::AlreadyReviewed);

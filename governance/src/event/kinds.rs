@@ -357,6 +357,7 @@ event_details! {
     ProviderLinked = "member.provider_linked", t!(event_titles.provider_linked), { provider: String };
     ProviderUnlinked = "member.provider_unlinked", t!(event_titles.provider_unlinked);
     LoginLinkCreated = "member.login_link_created", t!(event_titles.login_link_created);
+    MemberConfirmed = "member.confirmed", t!(event_titles.member_confirmed);
     MemberDeactivated = "member.deactivated", t!(event_titles.member_deactivated);
     MemberReactivated = "member.reactivated", t!(event_titles.member_reactivated);
     PasswordLinkCreated = "member.password_link_created", t!(event_titles.password_link_created), {
@@ -398,6 +399,7 @@ event_details! {
         /// The number of hours for which the previous secret is still accepted.
         previous_hours: u32,
     };
+    TokenConfirmed = "token.confirmed", t!(event_titles.token_confirmed);
     TokenRevoked = "token.revoked", t!(event_titles.token_revoked);
     ServiceAccountCreated = "service_account.created", t!(event_titles.service_account_created), { scopes: Vec<String> };
     ServiceAccountChanged = "service_account.changed", t!(event_titles.service_account_changed), { change: String };

@@ -180,6 +180,7 @@ impl EventDetail {
             Self::ProviderUnlinked => t!(events.provider_unlinked),
             Self::LoginLinkCreated => t!(events.login_link_created),
             Self::MemberDeactivated => t!(events.member_deactivated),
+            Self::MemberConfirmed => t!(events.member_confirmed),
             Self::MemberReactivated => t!(events.member_reactivated),
             Self::PasswordLinkCreated { name, .. } => {
                 return t!(events.password_link_created, name);
@@ -224,6 +225,7 @@ impl EventDetail {
             Self::TokenRotated { previous_hours } => {
                 return describe_rotation(t!(events.secret_of_token), *previous_hours);
             }
+            Self::TokenConfirmed => t!(events.token_confirmed),
             Self::TokenRevoked => t!(events.token_revoked),
             Self::ServiceAccountCreated { scopes } => {
                 return t!(events.service_account_created, scopes = scopes.join(", "));
@@ -278,6 +280,8 @@ impl EventDetail {
             Self::BindingRemoved { by_administrator: true, .. }
             | Self::PasswordLinkCreated { by_administrator: true, .. }
             | Self::FactorRemoved { .. }
+            | Self::MemberConfirmed
+            | Self::TokenConfirmed
             | Self::ProviderUnlinked
             | Self::LoginLinkCreated => t!(events.actor_administrator).to_owned(),
             Self::MemberSynced { provider, .. } => provider.clone(),

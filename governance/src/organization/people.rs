@@ -6,6 +6,7 @@ mod delegation;
 mod duplicates;
 mod grants;
 mod list_parser;
+mod unconfirmed;
 
 pub use crate::organization::permission::Permission;
 pub use crate::organization::requesters::Requesters;
@@ -14,6 +15,7 @@ pub use accounts::{CodeHost, ServiceAccount, account_name};
 pub use delegation::Delegation;
 pub use duplicates::Identifiers;
 pub use list_parser::{parse_addresses, parse_people_list};
+pub use unconfirmed::Unconfirmed;
 
 use crate::ids::{MemberId, OrgRoleId, TeamId};
 use crate::organization::action::Action;
@@ -66,6 +68,13 @@ pub struct Member {
     pub roles: BTreeSet<OrgRoleId>,
 }
 
+impl Member {
+    /// For lists in which a name alone could mean the wrong person.
+    pub fn name_with_email(&self) -> String {
+        format!("{} ({})", self.name, self.email)
+    }
+}
+
 /// A snapshot of the people in one organization. Clones share their data.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Roster {
@@ -94,6 +103,7 @@ struct RosterData {
     code_hosts: BTreeMap<(CodeHost, String), MemberId>,
     /// Maps each member who is the same person as another member to the one who counts in their place.
     duplicates: BTreeMap<MemberId, MemberId>,
+    unconfirmed: BTreeMap<uuid::Uuid, Unconfirmed>,
     co_requesters: BTreeMap<crate::ids::RequestId, MemberId>,
     access: Shared<AccessByResource>,
     has_restrictions: bool,

@@ -4,7 +4,7 @@
 //! teams and org roles that its rules name: everyone who logs in with it gets exactly those that their groups map to.
 //! Other teams and org roles stay unchanged.
 
-use crate::ids::{OrgRoleId, TeamId};
+use crate::ids::{MemberId, OrgRoleId, TeamId};
 use crate::organization::people::{Member, Roster};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -23,6 +23,9 @@ pub struct JoiningRule {
     pub people: Joiners,
     /// The org role that these people get.
     pub role: OrgRoleId,
+    /// The member whom these people count as until someone confirms them. Not every stored rule has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub author: Option<MemberId>,
 }
 
 /// The people that a joining rule applies to.
@@ -71,15 +74,24 @@ impl SignOnRules {
     /// Returns the org roles with which a person can join, one for each matching rule. If there are none, the person
     /// can't join. The rules must name only existing roles ([`Self::without_deleted`]).
     pub fn roles_on_join(&self, person: &ProviderIdentity<'_>) -> BTreeSet<OrgRoleId> {
+        self.joining_rules_for(*person).map(|rule| rule.role).collect()
+    }
+
+    /// Returns the author of a rule that lets the person join.
+    pub fn author_on_join(&self, person: &ProviderIdentity<'_>) -> Option<MemberId> {
+        self.joining_rules_for(*person).find_map(|rule| rule.author)
+    }
+
+    fn joining_rules_for(&self, person: ProviderIdentity<'_>) -> impl Iterator<Item = &JoiningRule> {
         let domain = person.email.rsplit_once('@').map(|(_, domain)| domain);
-        let matches_person = |rule: &&JoiningRule| {
+        let matches_person = move |rule: &&JoiningRule| {
             rule.issuer == person.issuer
                 && match &rule.people {
                     Joiners::Domain(rule_domain) => domain == Some(rule_domain.as_str()),
                     Joiners::Group(group) => person.is_in_group(group),
                 }
         };
-        self.joining.iter().filter(matches_person).map(|rule| rule.role).collect()
+        self.joining.iter().filter(matches_person)
     }
 
     /// Returns the issuer of each rule, including duplicates.

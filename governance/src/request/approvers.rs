@@ -141,7 +141,8 @@ impl Request {
         let mut names: Vec<Approval> = free.filter(|name| self.eligibility(*name, roster).is_ok()).collect();
         if names.len() > 1 {
             names.sort_by_cached_key(|name| {
-                (!self.needs_approval(*name, roster), self.check_turn(*name, roster).is_err())
+                let is_one_person = self.check_second_person(*name, roster).is_err();
+                (is_one_person, !self.needs_approval(*name, roster), self.check_turn(*name, roster).is_err())
             });
         }
         names

@@ -42,6 +42,7 @@ mod restore;
 mod resubmission;
 mod review;
 mod role;
+mod second_person;
 mod soak;
 mod supersede;
 mod test_mode;
@@ -73,7 +74,7 @@ use crate::evaluation::evaluate::eligible_approvals;
 use crate::evaluation::{ApproverSuggestion, PolicyVerdict, suggest_approvers};
 use crate::facts::Facts;
 use crate::gate::{Gate, Origin};
-use crate::ids::{BreakGlassSessionId, ClusterId, MemberId, RequestId, TokenId};
+use crate::ids::{BreakGlassSessionId, ClusterId, MemberId, RequestId, SecretId, TokenId};
 use crate::organization::action::{Action, Definition};
 use crate::organization::actor::Actor;
 use crate::organization::factor::Factor;
@@ -137,6 +138,8 @@ pub struct Request {
     /// unknown.
     pub requester: MemberId,
     pub token: Option<TokenId>,
+    /// The service account's secret that opened the request. Until it's confirmed, its maker counts as a requester.
+    pub secret: Option<SecretId>,
     /// The API token's owner, a member or a service account. Set only if the job's starter is known, and can equal the
     /// requester.
     pub opened_by: Option<MemberId>,

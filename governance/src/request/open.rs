@@ -19,7 +19,7 @@ use crate::evaluation::ApproverPool;
 use crate::event::{Actor, EventDetail, PolicyRef, TriggerRef};
 use crate::facts::Facts;
 use crate::gate::{self, Gate, GateDecision, JobStarter, Origin, Proposed};
-use crate::ids::{BreakGlassSessionId, MemberId, RequestId, TemplateId, TokenId};
+use crate::ids::{BreakGlassSessionId, MemberId, RequestId, SecretId, TemplateId, TokenId};
 use crate::organization::action::Action;
 use crate::organization::resources::Target;
 use crate::payloads::danger::Assessment;
@@ -97,6 +97,8 @@ pub struct RequestInput {
     pub admission: Option<Admission>,
     /// See [`Request::verified_run`].
     pub verified_run: VerifiedRun,
+    /// See [`Request::secret`].
+    pub secret: Option<SecretId>,
     /// See [`Request::awaited_session`].
     pub awaited_session: Option<BreakGlassSessionId>,
 }
@@ -122,6 +124,7 @@ impl RequestInput {
             assessment: None,
             admission: None,
             verified_run: VerifiedRun::default(),
+            secret: None,
             awaited_session: None,
         }
     }
@@ -183,6 +186,7 @@ impl RequestInput {
             history: None,
             verified_run: self.verified_run,
             queue_position: QueuePosition::default(),
+            secret: self.secret,
             awaited_session: self.awaited_session,
             outage_record: None,
         }

@@ -142,19 +142,22 @@ impl Request {
         violations
     }
 
-    /// Removes the approvals that the new policies wouldn't have accepted: unconfirmed ones, and those from Slack.
-    /// Returns their authors, who can approve again.
+    /// Removes the approvals that the new policies wouldn't have accepted: unconfirmed ones, those from Slack, and
+    /// those of someone who counts as a requester. Returns their authors.
     fn drop_unconfirmed(&mut self, facts: &Facts) -> Vec<MemberRef> {
         let must_confirm = self.requires_step_up();
         let refuses_chat = self.reviewing_policies().any(|policy| !policy.template.allow_chat_approval);
-        let is_unconfirmed = |review: &Review| {
-            review.verdict == Verdict::Approve
-                && ((must_confirm && review.confirmed.is_none()) || (refuses_chat && review.via.is_some()))
+        let is_refused = |review: &Review| {
+            (must_confirm && review.confirmed.is_none())
+                || (refuses_chat && review.via.is_some())
+                || self.find_link_to_requester(review.attribution(), &facts.roster).is_some()
         };
+        let is_kept = |review: &Review| review.verdict != Verdict::Approve || !is_refused(review);
+        let (kept, dropped): (Vec<_>, Vec<_>) = self.reviews.iter().cloned().partition(is_kept);
+
+        self.reviews = kept;
         let author_of =
             |review: &Review| MemberRef { id: review.by, name: facts.roster.member_name(review.by).to_owned() };
-        let dropped = self.reviews.iter().filter(|review| is_unconfirmed(review)).map(author_of).collect();
-        self.reviews.retain(|review| !is_unconfirmed(review));
-        dropped
+        dropped.iter().map(author_of).collect()
     }
 }

@@ -26,8 +26,9 @@ impl Request {
         if !roster.has_permission(by, Permission::RequestsManage) {
             return Err(Refusal::MayNot(Permission::RequestsManage));
         }
-        let is_requester =
-            self.barred_requesters(roster).iter().any(|member| roster.counted_as(member) == roster.counted_as(by));
+        let maker = roster.unconfirmed_secret(self.secret).map(|secret| secret.maker);
+        let mut requesters = self.barred_requesters(roster).iter().chain(maker);
+        let is_requester = requesters.any(|member| roster.is_one_person(member, by));
         let needed_others = self.reviews.iter().any(|review| review.by != by);
         if is_requester && needed_others { Err(Refusal::NotEligible) } else { Ok(()) }
     }

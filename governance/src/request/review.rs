@@ -10,11 +10,13 @@
 //! 3. The member hasn't reviewed it. For a delegate, no one has decided for the absent member either. Otherwise 409
 //!    `already reviewed`.
 //! 4. The request is still pending. Otherwise 409 with its state.
-//! 5. To approve: a policy that lets the member approve is in an open stage, or has none. Otherwise 409
+//! 5. The member isn't one person with a requester or an earlier reviewer, through something unconfirmed. Otherwise 403
+//!    `same-person`.
+//! 6. To approve: a policy that lets the member approve is in an open stage, or has none. Otherwise 409
 //!    `not-your-turn`.
-//! 6. To approve: no newer request supersedes it, or the member confirms the older one. Otherwise 409 with the newer
+//! 7. To approve: no newer request supersedes it, or the member confirms the older one. Otherwise 409 with the newer
 //!    request.
-//! 7. To approve, if a policy has `requireStepUp`: the member has confirmed who they are. Otherwise 403
+//! 8. To approve, if a policy has `requireStepUp`: the member has confirmed who they are. Otherwise 403
 //!    `step-up-required`.
 
 use super::open::approved_state;
@@ -136,7 +138,7 @@ impl Request {
         if state != StateName::Pending {
             return Err(Refusal::Closed(state));
         }
-        Ok(())
+        self.check_second_person(reviewer, &facts.roster)
     }
 
     /// An approval of a superseded request must name the newer one, which shows that the reviewer has seen it.

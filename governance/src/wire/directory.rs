@@ -26,6 +26,9 @@ pub struct MemberView {
     /// Another member who is the same person, and counts instead of this one. Usually absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub duplicate_of: Option<Ref>,
+    /// The member who let this one in, until someone else confirms the account. The two count as one person.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub counts_as: Option<Ref>,
 }
 
 /// `PATCH /members/{id}`. Fields that you leave out stay as they are.
@@ -69,6 +72,9 @@ pub struct InvitationView {
     pub created_at: Timestamp,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub expires_at: Timestamp,
+    /// Why the link doesn't work, if it doesn't. Inviting the address again replaces such an invitation.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub problem: Option<String>,
 }
 
 /// A new invitation with its one-time link, which is shown only once.

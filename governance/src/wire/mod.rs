@@ -26,6 +26,7 @@ pub mod schedules;
 pub mod service_accounts;
 pub mod simulations;
 pub mod single_sign_on;
+pub mod unconfirmed;
 
 pub use crate::ids::Ref;
 

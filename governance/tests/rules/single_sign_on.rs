@@ -16,7 +16,7 @@ fn person<'a>(email: &'a str, groups: &'a BTreeSet<String>) -> ProviderIdentity<
 }
 
 fn joining_rule(people: Joiners, role: OrgRoleId) -> JoiningRule {
-    JoiningRule { issuer: OKTA_ISSUER.into(), people, role }
+    JoiningRule { issuer: OKTA_ISSUER.into(), people, role, author: None }
 }
 
 fn group_rule(name: &str, teams: &[TeamId], roles: &[OrgRoleId]) -> GroupRule {

@@ -103,6 +103,7 @@ impl ApprovalStep {
             | K::ProviderUnlinked
             | K::LoginLinkCreated
             | K::MemberDeactivated
+            | K::MemberConfirmed
             | K::MemberReactivated
             | K::PasswordLinkCreated
             | K::FactorAdded
@@ -125,6 +126,7 @@ impl ApprovalStep {
             | K::OrgRoleDeleted
             | K::TokenIssued
             | K::TokenRotated
+            | K::TokenConfirmed
             | K::TokenRevoked
             | K::ServiceAccountCreated
             | K::ServiceAccountChanged

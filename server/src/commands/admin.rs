@@ -1,7 +1,7 @@
 //! `server admin …`: commands that only the operator of the installation can run.
 
 use service::accounts::providers::{self, login_link};
-use service::accounts::{factors, organizations, recovery, setup};
+use service::accounts::{confirmations, factors, organizations, recovery, setup};
 use service::policies;
 
 use super::{CommandError, database, to_command_error, upgrade};
@@ -76,6 +76,21 @@ pub async fn unbind(config: &Config, organization: Option<&str>, policy: Option<
             [] => println!("{}", t!(commands.not_bound, policy)),
             places => println!("{}", t!(commands.unbound, policy, targets = places.join(", "))),
         }
+        Ok(())
+    })
+    .await
+}
+
+/// Confirms an account or a token. If `account` is `None`, lists those that wait.
+pub async fn confirm(config: &Config, organization: Option<&str>, account: Option<&str>) -> Result<(), CommandError> {
+    database::with_system(config, async |system| {
+        let Some(account) = account else {
+            let lines = confirmations::list_for_administrator(system, organization).await.map_err(to_command_error)?;
+            println!("{}", if lines.is_empty() { t!(commands.all_confirmed).to_owned() } else { lines.join("\n") });
+            return Ok(());
+        };
+        let confirmed = confirmations::confirm_as_administrator(system, organization, account).await;
+        println!("{}", t!(commands.confirmed, name = confirmed.map_err(to_command_error)?));
         Ok(())
     })
     .await

@@ -79,6 +79,9 @@ async fn dispatch(config: Config, command: Command) -> Result<(), CommandError> 
         Command::Admin(AdminCommand::Unbind { policy, organization }) => {
             admin::unbind(&config, organization.as_deref(), policy.as_deref()).await
         }
+        Command::Admin(AdminCommand::Confirm { account, organization }) => {
+            admin::confirm(&config, organization.as_deref(), account.as_deref()).await
+        }
         Command::Admin(AdminCommand::RemoveFactors { email }) => admin::remove_factors(&config, &email).await,
         Command::Admin(AdminCommand::ResetSecrets { .. }) => admin::reset_secrets(&config).await,
         Command::Admin(AdminCommand::RecordRestore) => admin::record_restore(&config).await,

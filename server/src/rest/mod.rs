@@ -15,6 +15,7 @@ mod cluster_gates;
 mod clusters;
 mod code_host_tokens;
 mod common;
+mod confirmations;
 mod coverage;
 mod delegations;
 mod docs;
@@ -88,6 +89,7 @@ fn operations() -> OpenApiRouter<AppState> {
         .merge(cluster_gates::routes())
         .merge(executors::routes())
         .merge(members::routes())
+        .merge(confirmations::routes())
         .merge(delegations::routes())
         .merge(teams::routes())
         .merge(org_roles::routes())

@@ -22,7 +22,7 @@ async fn frozen_acme() -> Installation {
 }
 
 /// Starts a session for deployments to production, and returns the path of its page.
-async fn start_session(page: &Page) -> String {
+pub(super) async fn start_session(page: &Page) -> String {
     page.open("/break-glass").await;
     page.follow("Start break-glass").await;
     assert_eq!(page.heading().text(), "Start break-glass");

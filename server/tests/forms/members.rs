@@ -1,5 +1,6 @@
 //! Settings for members, teams and org roles.
 
+use axum::http::Method;
 use serde_json::json;
 
 use super::acme::{Installation, acme, deployment, merged, one_approval};
@@ -159,4 +160,55 @@ async fn leavers_tokens_are_listed_until_someone_else_rotates_them_and_a_new_adm
     let owner = acme.owner().await.main();
     owner.open(&page).await;
     owner.assert_lacks("jenkins");
+}
+
+#[tokio::test]
+async fn an_invitation_whose_sender_left_is_marked_and_can_be_replaced() {
+    let acme = acme().await;
+    let ada = acme.join_as("Ada", &["admin"], &[]).await.rest();
+    let old = ada.post("/invitations", json!({ "email": "kim@acme.example" })).await;
+    let sender = format!("/members/{}", old["invitation"]["invitedBy"]["id"].as_str().unwrap());
+    acme.rest.patch(&sender, json!({ "active": false })).await;
+
+    let owner = acme.owner().await;
+    owner.open("/settings/members").await;
+    owner.card("Pending invitations").assert_shows("Ada can no longer send this invitation.");
+    owner.save_for_axe();
+    acme.rest.post("/invitations", json!({ "email": "kim@acme.example" })).await;
+    owner.reload().await;
+    owner.card("Pending invitations").assert_lacks("Ada");
+
+    acme.rest.patch(&sender, json!({ "active": true })).await;
+    assert_eq!(acme.visitor().try_open(old["url"].as_str().unwrap()).await, 404);
+}
+
+#[tokio::test]
+async fn a_roles_page_names_what_keeps_it_from_being_deleted() {
+    let acme = acme().await;
+    let role = acme.create("/org-roles", json!({ "name": "lead", "permissions": [] })).await;
+    acme.rest.post("/invitations", json!({ "email": "kim@acme.example", "orgRoles": ["lead"] })).await;
+    let owner = acme.owner().await;
+    owner.open(&format!("/settings/org-roles/{role}")).await;
+    owner.main().assert_shows("1 pending invitation has the role lead. Revoke it first.");
+    assert_eq!(acme.rest.call(Method::DELETE, &format!("/org-roles/{role}"), None).await.0, 409);
+
+    acme.join_as("Ana", &["lead"], &[]).await;
+    owner.reload().await;
+    owner.main().assert_shows("1 member has the role lead: Ana.");
+}
+
+#[tokio::test]
+async fn an_admin_is_asked_before_giving_up_the_right_to_manage_members() {
+    let acme = acme().await;
+    let ada = acme.join_as("Ada", &["admin", "member"], &[]).await;
+    ada.open("/settings/members").await;
+    ada.main().follow("Ada").await;
+    ada.group("Org roles").uncheck("admin");
+    ada.press("Save member").await;
+    ada.main().assert_shows("you can no longer manage members");
+    ada.rest().get("/invitations").await;
+
+    ada.check("Make this change");
+    ada.press("Save member").await;
+    assert_eq!(ada.rest().call(Method::GET, "/invitations", None).await.0, 403);
 }

@@ -98,7 +98,7 @@ async fn page_links_the_matrix_says_to_rerun_and_ends_a_run_whose_job_stopped() 
     let account = create_account(&acme).await;
     acme.create(
         &format!("/service-accounts/{account}/pipelines"),
-        json!({ "host": "github", "repository": "acme/api" }),
+        json!({ "host": "github", "repository": "acme/api", "branch": "trunk" }),
     )
     .await;
     let (job, bo, owner) = (start_job(&acme).await, acme.join("Bo").await, acme.owner().await);

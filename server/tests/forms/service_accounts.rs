@@ -15,6 +15,7 @@ async fn is_job_accepted(acme: &Installation, owner_id: &str) -> bool {
         iss: CodeHost::GitHub.issuer().into(),
         jti: format!("job-of-{owner_id}"),
         repository: Some("acme/shop".into()),
+        git_ref: Some("refs/heads/main".into()),
         repository_owner_id: Some(owner_id.into()),
         ..JobClaims::default()
     };

@@ -13,8 +13,7 @@ use crate::single_sign_on::provider::Provider;
 
 const SETTINGS_PAGE: &str = "/settings/single-sign-on";
 
-async fn acme_with_provider() -> (Installation, Provider) {
-    let provider = Provider::start().await;
+pub(super) fn provider_flags(provider: &Provider) -> Vec<&str> {
     let flags = [
         ["--oidc-issuer", &provider.issuer],
         ["--oidc-name", "Acme ID"],
@@ -23,7 +22,21 @@ async fn acme_with_provider() -> (Installation, Provider) {
         ["--oidc-group-claim", "groups"],
         ["--oidc-networks", "127.0.0.0/8"],
     ];
-    (acme_with(flags.as_flattened()).await, provider)
+    flags.as_flattened().to_vec()
+}
+
+async fn acme_with_provider() -> (Installation, Provider) {
+    let provider = Provider::start().await;
+    (acme_with(&provider_flags(&provider)).await, provider)
+}
+
+/// Logs in through the provider in a new browser. The login can fail.
+pub(super) async fn log_in_at(acme: &Installation, provider: &Provider, email: &str) -> Page {
+    let page = acme.visitor();
+    page.open("/login").await;
+    page.follow("Continue with Acme ID").await;
+    authorize(acme, provider, &page, &json!({ "sub": email, "name": email, "email": email })).await;
+    page
 }
 
 /// Logs in at the provider that the page was sent to, and returns to the site.

@@ -218,6 +218,7 @@ async fn assert_fully_readable(release: &ReleaseFixture) {
         get(&browser, &format!("/requests/{id}")).await;
         browser.get(&format!("/approvals/{id}")).await.assert_status_ok();
     }
+    assert!(list_all(&browser, "/confirmations").await.is_empty());
     assert!(list_all(&browser, "/audit-events").await.len() >= events);
     let verified = browser.post("/api/v1/audit-events/verification").await.json::<Value>();
     assert_eq!(verified["status"], "intact", "{verified}");

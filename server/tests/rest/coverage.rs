@@ -173,6 +173,7 @@ fn example_body(method: &str, path: &str) -> Option<Value> {
         ("PUT", "/code-host-tokens") => json!({ "issuer": "https://untrusted.example", "secret": "x" }),
         ("PUT", "/code-host-names") => json!({ "github": "octocat" }),
         ("POST", "/session/pipeline") => json!({ "idToken": "x" }),
+        ("POST", "/confirmations") => json!({ "ids": ["01a2e997-0000-7000-8000-000000000000"] }),
         ("POST", "/invitations") => json!({ "email": "gus@example.com" }),
         ("POST", "/invitations/{secret}/acceptance") => json!({ "name": "Gus", "password": "correct horse" }),
         ("POST", "/session") => json!({ "email": "gus@example.com", "password": "correct horse" }),
@@ -185,7 +186,7 @@ fn example_body(method: &str, path: &str) -> Option<Value> {
 /// Signs in a job of the service account. Returns the ID of the record stored for its repository's owner.
 async fn code_host_id(api: &Api, caller: &Caller, owner: &TestAuth, account: &str) -> String {
     let (system, repository) = (&api.world.system, format!("{}/shop", caller.organization));
-    let pipeline = json!({ "host": "github", "repository": repository });
+    let pipeline = json!({ "host": "github", "repository": repository, "branch": "" });
     let trusted = api.post(owner, &format!("/service-accounts/{account}/pipelines"), pipeline).await.expect(201);
     let claims = json!({
         "iss": trusted["pipeline"]["issuer"], "jti": repository, "repository": repository, "repository_owner_id": 100

@@ -19,6 +19,8 @@ pub struct Model {
     pub revoked_at: Option<DateTimeUtc>,
     /// The hash of a second secret that only the emailed link contains, so using it verifies the email address.
     pub mailed_hash: Option<String>,
+    /// The member whom the account counts as. `invited_by` if it's empty.
+    pub made_by: Option<Uuid>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

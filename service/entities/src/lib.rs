@@ -46,6 +46,7 @@ pub mod known_browsers;
 pub mod late_notifications;
 pub mod logins;
 pub mod mails;
+pub mod makers;
 pub mod member_roles;
 pub mod members;
 pub mod message_settings;

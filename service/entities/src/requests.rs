@@ -85,6 +85,8 @@ pub struct Model {
     pub run: Option<String>,
     /// The break-glass session for which the request opened despite a freeze.
     pub awaited_session_id: Option<Uuid>,
+    /// The service account's secret that opened the request.
+    pub secret_id: Option<Uuid>,
     /// The request that last recorded an outage on this one's target while this one was open.
     pub outage_record_id: Option<Uuid>,
     /// The leg, such as a Terraform stack, if a verified run opened the request. Before 0.7.0, only for own actions.

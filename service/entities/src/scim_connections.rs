@@ -12,6 +12,8 @@ pub struct Model {
     pub role_id: Uuid,
     pub secret_hash: String,
     pub last_used_at: Option<DateTimeUtc>,
+    /// The owner who created the token, if that was recorded.
+    pub made_by: Option<Uuid>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -28,6 +28,9 @@ pub struct Model {
     pub allow_merge_queue: bool,
     /// The names of the bots that can start the pipeline's jobs, as JSON.
     pub bots: Option<String>,
+    /// The secret's row in `makers`. A member's own token has none.
+    pub secret_id: Option<Uuid>,
+    pub previous_secret_id: Option<Uuid>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

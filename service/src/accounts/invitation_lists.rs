@@ -35,7 +35,7 @@ pub async fn create(
             for invitation in &pending {
                 // Someone else can have invited the address since, with roles that the caller can't give.
                 if invitation.invited_by == Some(caller.member) && addresses.contains(&invitation.email) {
-                    invited.push(renew_link(&tx, system, invitation).await?);
+                    invited.push(renew_link(&tx, system, caller, invitation).await?);
                 }
             }
             tx.commit().await?;

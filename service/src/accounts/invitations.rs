@@ -12,14 +12,14 @@ use crate::store::audit::{events, given_rights};
 use crate::store::database::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
 use crate::store::identity::invitations::Invitation;
 use crate::store::identity::logins::Login;
-use crate::store::identity::{invitations, logins};
+use crate::store::identity::{invitations, logins, makers};
 use crate::store::organization::{facts, first_approval, organizations};
 use crate::store::outgoing::account_mails::{self, AccountMailKind};
 use crate::{Caller, Error, System, input, secret};
 use chrono::TimeDelta;
 use governance::event::{Actor, EventDetail};
 use governance::ids::{InvitationId, MemberId, OrgRoleId, OrganizationId};
-use governance::organization::people::Roster;
+use governance::organization::people::{Roster, Unconfirmed};
 use governance::wire::Ref;
 use governance::wire::accounts::InvitationShown;
 use governance::wire::directory::{AcceptBody, InvitationBody, InvitationView, Invited};
@@ -50,7 +50,7 @@ pub async fn create(
         tx.authorize(caller, Permission::MembersManage).await?;
         if let Some(id) = find_created(&tx, caller, key).await? {
             let invitation = invitations::lock(&tx, caller.organization, id.into(), now).await?;
-            let invited = renew_link(&tx, system, &invitation).await?;
+            let invited = renew_link(&tx, system, caller, &invitation).await?;
             tx.commit().await?;
             return Ok(invited);
         }
@@ -74,7 +74,8 @@ pub(super) async fn insert(
     pending: &[Invitation],
 ) -> Result<Invited, Error> {
     let roster = facts::roster(tx, caller.organization).await?;
-    let invitation = build_invitation(id, system, caller, body, &roster, pending)?;
+    let mut invitation = build_invitation(id, system, caller, body, &roster, pending)?;
+    invitation.made_by = Some(makers::for_caller(tx, caller).await?);
     let person = duplicates::identify_address(&invitation.email);
     if let Some(member) = duplicates::find(tx, caller.organization, &roster, person).await?.first() {
         let message = if member.active {
@@ -85,6 +86,12 @@ pub(super) async fn insert(
         return Err(Error::field("email", message));
     }
     grants::check_role_change(&roster, caller, &invitation.roles.iter().copied().collect(), &BTreeSet::new())?;
+
+    // An earlier invitation has a problem, and would work again if that went away.
+    for earlier in pending.iter().filter(|other| other.email == invitation.email) {
+        revoke_and_record(tx, system, caller, earlier).await?;
+    }
+
     let secret = secret::random();
     invitations::insert(tx, &invitation, &secret::fingerprint(&secret)).await?;
     let about = AccountMailKind::Invitation { organization: caller.organization, id };
@@ -94,7 +101,16 @@ pub(super) async fn insert(
     Ok(Invited { invitation: to_view(&invitation, &roster), url: invitation_url(system, &secret) })
 }
 
-pub(super) async fn renew_link(tx: &Tx, system: &System, invitation: &Invitation) -> Result<Invited, Error> {
+pub(super) async fn renew_link(
+    tx: &Tx,
+    system: &System,
+    caller: &Caller,
+    invitation: &Invitation,
+) -> Result<Invited, Error> {
+    // A token's idempotency keys outlast a rotation, whose maker must not get someone else's link.
+    if invitation.made_by != Some(makers::for_caller(tx, caller).await?) {
+        return Err(Error::field("email", t!(accounts.already_invited)));
+    }
     let secret = secret::random();
     invitations::replace_secret(tx, invitation.id, &secret::fingerprint(&secret)).await?;
     let roster = facts::roster(tx, invitation.organization).await?;
@@ -139,7 +155,7 @@ fn build_invitation(
             t!(accounts.invitee_is_deactivated, name = member.name)
         };
         errors.add("email", message);
-    } else if pending.iter().any(|other| other.email == email) {
+    } else if pending.iter().any(|other| other.email == email && find_problem(other, roster).is_none()) {
         errors.add("email", t!(accounts.already_invited));
     }
     let mut roles = grants::resolve_roles(&mut errors, "orgRoles", &body.org_roles, roster);
@@ -155,6 +171,7 @@ fn build_invitation(
         roles: roles.into_iter().collect(),
         teams: teams.into_iter().collect(),
         invited_by: Some(caller.member),
+        made_by: None,
         created_at: now,
         expires_at: now + INVITATION_TTL,
     };
@@ -176,10 +193,14 @@ pub async fn revoke(system: &System, caller: &Caller, id: InvitationId) -> Resul
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::MembersManage).await?;
     let invitation = invitations::lock(&tx, caller.organization, id, system.now()).await?;
-    invitations::revoke(&tx, id, system.now()).await?;
-    let subject = t!(subjects.invitation, email = invitation.email);
-    events::record(&tx, system, caller, subject, EventDetail::InvitationRevoked).await?;
+    revoke_and_record(&tx, system, caller, &invitation).await?;
     tx.commit().await
+}
+
+async fn revoke_and_record(tx: &Tx, system: &System, caller: &Caller, invitation: &Invitation) -> Result<(), Error> {
+    invitations::revoke(tx, invitation.id, system.now()).await?;
+    let subject = t!(subjects.invitation, email = invitation.email);
+    events::record(tx, system, caller, subject, EventDetail::InvitationRevoked).await
 }
 
 /// Returns the details of the invitation with this secret. Fails with [`Error::NotFound`] if it's unknown or no longer
@@ -269,35 +290,35 @@ async fn join(
     if !duplicates::find(tx, invitation.organization, &roster, person).await?.is_empty() {
         return Err(Error::Conflict(t!(accounts.member_under_other_address).to_owned()));
     }
-    // Roles and teams might have been deleted since the invitation was sent.
-    let roles = invitation.roles.iter().copied().filter(|id| roster.role(*id).is_some());
+    let roles = invitation.roles.iter().copied();
+    // Teams might have been deleted since the invitation was sent.
     let teams = invitation.teams.iter().copied().filter(|id| roster.team(*id).is_some());
     let member = add_member(tx, system, invitation.organization, login, name, roles, teams).await?;
     scim::link_invited_member(tx, invitation.organization, member, &invitation.email).await?;
     invitations::accept(tx, invitation.id, system.now()).await?;
-    record_given_right(tx, &invitation, member).await?;
+    record_inviter(tx, &invitation, member).await?;
     let (actor, subject) = (Actor::member(member), t!(subjects.member, name));
     events::record_as(tx, system, invitation.organization, actor, subject, EventDetail::MemberJoined).await?;
     Ok(invitation.organization)
 }
 
-/// Records who let the member in. The time at which the invitation was sent decides how that counts.
-async fn record_given_right(tx: &Tx, invitation: &Invitation, member: MemberId) -> Result<(), Error> {
-    let Some(inviter) = invitation.invited_by else { return Ok(()) };
-    let first_enforced_at = given_rights::first_enforced_at(tx, invitation.organization).await?;
-    if first_enforced_at.is_none_or(|at| invitation.created_at < at) {
-        return Ok(());
+/// Records who let the member in. An account from the setup needs no confirmation.
+async fn record_inviter(tx: &Tx, invitation: &Invitation, member: MemberId) -> Result<(), Error> {
+    let Some((inviter, maker)) = invitation.invited_by.zip(invitation.made_by) else { return Ok(()) };
+    let is_from_setup = !first_approval::existed_at(tx, invitation.organization, invitation.created_at).await?;
+    if !is_from_setup {
+        let account = Unconfirmed { id: member.0, maker, awaits_provider: false };
+        makers::save_account(tx, invitation.organization, account).await?;
     }
 
-    if first_approval::existed_at(tx, invitation.organization, invitation.created_at).await? {
-        tx.evidence().accept_invitation(member, inviter);
-    } else {
-        tx.evidence().accept_invitation_from_setup(member, inviter);
+    let first_enforced_at = given_rights::first_enforced_at(tx, invitation.organization).await?;
+    if first_enforced_at.is_some_and(|at| at <= invitation.created_at) {
+        tx.evidence().accept_invitation(member, inviter, is_from_setup);
     }
     Ok(())
 }
 
-/// Finds the pending invitation with this secret, provided that its sender is still allowed to send it.
+/// Finds the pending invitation with this secret, unless it has a problem.
 async fn find_valid_invitation(
     tx: &Tx,
     system: &System,
@@ -311,11 +332,21 @@ async fn find_valid_invitation(
         invitation = invitations::by_hash(tx, &hash, system.now(), true).await?;
     }
     let roster = facts::roster(tx, invitation.organization).await?;
-    let is_valid = invitation.invited_by.is_none_or(|by| {
-        roster.has_permission(by, Permission::MembersManage)
-            && grants::check_can_grant(&roster, by, &invitation.roles).is_ok()
-    });
-    if is_valid { Ok((invitation, roster)) } else { Err(Error::NotFound(t!(errors.invitation))) }
+    if find_problem(&invitation, &roster).is_some() {
+        return Err(Error::NotFound(t!(errors.invitation)));
+    }
+    Ok((invitation, roster))
+}
+
+/// Explains why no one can accept a pending invitation.
+fn find_problem(invitation: &Invitation, roster: &Roster) -> Option<String> {
+    if invitation.roles.iter().any(|id| roster.role(*id).is_none()) {
+        return Some(t!(accounts.invitation_role_deleted).to_owned());
+    }
+    let sender = invitation.invited_by?;
+    let can_send = roster.has_permission(sender, Permission::MembersManage)
+        && grants::check_can_grant(roster, sender, &invitation.roles).is_ok();
+    (!can_send).then(|| t!(accounts.invitation_sender_lost_rights, name = roster.member_name(sender)))
 }
 
 /// Invites the first owner of a new organization, without a sender, and returns the link.
@@ -334,6 +365,7 @@ pub(super) async fn invite_first_owner(
         roles: vec![owner],
         teams: Vec::new(),
         invited_by: None,
+        made_by: None,
         created_at: now,
         expires_at: now + INVITATION_TTL,
     };
@@ -356,5 +388,6 @@ fn to_view(invitation: &Invitation, roster: &Roster) -> InvitationView {
             .map_or_else(|| Ref::new(Uuid::nil(), "Countersign"), |id| Ref::new(id.0, roster.member_name(id))),
         created_at: invitation.created_at,
         expires_at: invitation.expires_at,
+        problem: find_problem(invitation, roster),
     }
 }

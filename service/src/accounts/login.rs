@@ -30,7 +30,7 @@ pub async fn login(system: &System, email: &str, password: &SecretString, addres
     Ok(SignedIn { login: login.id, organization: first.organization.id })
 }
 
-/// Returns the login with this email address, if the password is correct. Counts toward the account's rate limit.
+/// Returns the login with this email address, if the password is correct. A wrong one counts toward the account's limit.
 ///
 /// Fails with [`Error::BadCredentials`] otherwise, or with [`Error::Conflict`] if passwords are turned off.
 pub(super) async fn verify_credentials(
@@ -43,7 +43,9 @@ pub(super) async fn verify_credentials(
     let login = logins::by_email(&system.store.read().await?, email).await?;
     let hash = login.as_ref().map(|login| login.password_hash.as_str());
     let is_correct = system.hashing().verify(password, hash).await?;
-    login.filter(|_| is_correct).ok_or(Error::BadCredentials)
+    let login = login.filter(|_| is_correct).ok_or(Error::BadCredentials)?;
+    system.login_attempts().refund_for_account(email);
+    Ok(login)
 }
 
 /// Checks the password of a logged-in user. Fails with [`Refusal::StepUpRequired`] if they have a second factor, which
@@ -118,5 +120,6 @@ pub fn caller_among(memberships: &[Membership], organization: Option<Organizatio
         token: None,
         on_page: true,
         confirmed: None,
+        revision: None,
     })
 }

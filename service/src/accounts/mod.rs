@@ -12,6 +12,7 @@
 //! | [`command_login`] | log the command in from a browser |
 //! | [`browsers`] | recognize browsers, and send an email when a new one logs in |
 //! | [`invitations`] | join through a one-time link |
+//! | [`confirmations`] | confirm an account or a secret that counts as its maker |
 //! | [`providers`] | single sign-on |
 //! | [`code_hosts`] | the caller's GitHub and GitLab usernames |
 //! | [`password`], [`attempts`] | password hashing and rate limits |
@@ -26,6 +27,7 @@ pub mod bootstrap;
 pub mod browsers;
 pub mod code_hosts;
 pub mod command_login;
+pub mod confirmations;
 pub mod email;
 pub mod factors;
 pub mod invitation_lists;

@@ -1,13 +1,18 @@
-//! Creates additional organizations, for the server administrator's command line.
+//! Creates and finds organizations, for the server administrator's command line.
 
 use super::provisioning::{CreatedOrganization, add_member, create_organization};
 use super::{invitations, is_verified};
+use crate::store::Tx;
 use crate::store::audit::events;
 use crate::store::identity::logins;
+use crate::store::organization::organizations;
 use crate::{Error, System, input};
 use governance::FieldErrors;
 use governance::event::{Actor, EventDetail};
+use governance::ids::OrganizationId;
+use governance::support::names;
 use governance::timing::zone::Tz;
+use governance::wire::accounts::OrganizationRef;
 
 /// Creates an organization, and returns a message that describes the result. If `owner_email` is the verified address
 /// of a login, that login becomes the owner immediately. Otherwise the message contains an invitation link for the
@@ -38,4 +43,24 @@ pub async fn create(system: &System, name: &str, owner_email: &str) -> Result<St
         .await?;
     tx.commit().await?;
     Ok(sentence)
+}
+
+/// Finds an organization by slug or name. Without a name, returns the only organization.
+pub(crate) async fn resolve(tx: &Tx, text: Option<&str>) -> Result<OrganizationId, Error> {
+    let mut all: Vec<OrganizationRef> = Vec::new();
+    for id in organizations::list_ids(tx).await? {
+        all.push(organizations::reference(tx, id).await?);
+    }
+    let found = match text {
+        Some(text) => names::find(all.iter(), text, |one| [one.slug.as_str(), one.name.as_str()]),
+        None => all.iter().collect(),
+    };
+    if let Some(one) = names::only(&found) {
+        return Ok(one.id);
+    }
+    if all.is_empty() {
+        return Err(Error::NotFound(t!(errors.organization)));
+    }
+    let slugs: Vec<&str> = all.iter().map(|one| one.slug.as_str()).collect();
+    Err(Error::Conflict(t!(policies.name_organization, organizations = slugs.join(", "))))
 }

@@ -5,8 +5,10 @@
 
 use super::{begin_read, impact, views};
 use crate::directory::lost_rights;
+use crate::store::Tx;
 use crate::store::audit::events;
 use crate::store::database::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
+use crate::store::identity::invitations;
 use crate::store::organization::{facts, teams};
 use crate::{Caller, Error, System, input};
 use governance::event::EventDetail;
@@ -17,6 +19,8 @@ use governance::support::names;
 use governance::wire::directory::{OrgRoleBody, OrgRoleView};
 use governance::{FieldErrors, Permission};
 use std::collections::BTreeSet;
+
+const MAX_NAMED_HOLDERS: usize = 20;
 
 /// Returns all org roles, sorted by name.
 #[operation]
@@ -125,8 +129,8 @@ pub async fn update(
     Ok(views::role_view(&after, &roster))
 }
 
-/// Deletes an org role. Fails with [`Error::Conflict`] if the role is built in or has holders, so a deletion never
-/// makes a policy impossible to satisfy.
+/// Deletes an org role. Fails with [`Error::Conflict`] if the role is built in, or if a member or an invitation has
+/// it. So a deletion never makes a policy impossible to satisfy.
 #[operation]
 pub async fn delete(system: &System, caller: &Caller, id: OrgRoleId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
@@ -136,13 +140,42 @@ pub async fn delete(system: &System, caller: &Caller, id: OrgRoleId) -> Result<(
     if role.built_in {
         return Err(Error::Conflict(t!(directory.delete_built_in, role = role.name)));
     }
-    let count = views::role_view(role, &roster).holders;
-    if count > 0 {
-        return Err(Error::Conflict(t!(directory.role_in_use, role = role.name, count)));
+    if let Some(uses) = describe_uses(&tx, system, caller, role, &roster).await? {
+        return Err(Error::Conflict(uses));
     }
     teams::delete_role(&tx, id).await?;
     events::record(&tx, system, caller, t!(subjects.org_role, name = role.name), EventDetail::OrgRoleDeleted).await?;
     tx.commit().await
+}
+
+/// Returns what the caller must do before they can delete the role, if anything.
+#[operation]
+pub async fn find_uses(system: &System, caller: &Caller, id: OrgRoleId) -> Result<Option<String>, Error> {
+    let tx = system.store.read().await?;
+    tx.authorize(caller, Permission::OrganizationManage).await?;
+    let roster = facts::roster(&tx, caller.organization).await?;
+    let role = roster.role(id).ok_or(Error::NotFound(t!(errors.org_role)))?;
+    describe_uses(&tx, system, caller, role, &roster).await
+}
+
+async fn describe_uses(
+    tx: &Tx,
+    system: &System,
+    caller: &Caller,
+    role: &OrgRole,
+    roster: &Roster,
+) -> Result<Option<String>, Error> {
+    let count = roster.count_holders(role.id);
+    if count > 0 {
+        let holders = roster.members().filter(|member| member.roles.contains(&role.id));
+        let mut names = Vec::from_iter(holders.take(MAX_NAMED_HOLDERS).map(|member| member.name.as_str()));
+        names.extend((count > MAX_NAMED_HOLDERS).then_some("…"));
+        return Ok(Some(t!(directory.role_in_use, role = role.name, count, names = names.join(", "))));
+    }
+
+    let pending = invitations::list_pending(tx, caller.organization, system.now()).await?;
+    let count = pending.iter().filter(|invitation| invitation.roles.contains(&role.id)).count();
+    Ok((count > 0).then(|| t!(directory.role_in_invitations, role = role.name, count)))
 }
 
 fn validate(id: OrgRoleId, built_in: bool, body: OrgRoleBody, roster: &Roster) -> Result<OrgRole, Error> {

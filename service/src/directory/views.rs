@@ -11,6 +11,7 @@ use governance::wire::directory::{ClusterView, EnvironmentView, MemberView, OrgR
 use std::collections::BTreeMap;
 
 pub(super) fn member_view(member: &Member, roster: &Roster, joined_at: Timestamp) -> MemberView {
+    let maker = roster.unconfirmed(member.id.0).filter(|one| !one.awaits_provider).map(|one| one.maker);
     MemberView {
         id: member.id.0,
         name: member.name.clone(),
@@ -19,6 +20,7 @@ pub(super) fn member_view(member: &Member, roster: &Roster, joined_at: Timestamp
         teams: sort_by_name(member.teams.iter().map(|id| Ref::new(id.0, roster.team_name(*id)))),
         org_roles: sort_by_name(member.roles.iter().map(|id| Ref::new(id.0, roster.role_name(*id)))),
         joined_at,
+        counts_as: maker.map(|id| Ref::new(id.0, roster.member_name(id))),
         duplicate_of: roster.duplicate_of(member.id).map(|id| Ref::new(id.0, roster.member_name(id))),
     }
 }

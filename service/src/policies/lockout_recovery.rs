@@ -2,16 +2,13 @@
 //! records that in the audit log.
 
 use super::change::{ChangeAuthor, write_changes};
-use crate::store::Tx;
-use crate::store::organization::{facts, organizations};
+use crate::accounts::organizations;
+use crate::store::organization::facts;
 use crate::{Error, System};
 use governance::Facts;
 use governance::authoring::impact::{LockoutAudience, PolicyImpact, lockout};
 use governance::event::{Actor, EventDetail};
-use governance::ids::OrganizationId;
 use governance::policy::{Change, ChangeSet, PolicySet};
-use governance::support::names;
-use governance::wire::accounts::OrganizationRef;
 
 /// Returns the policies that require an approval that no one can give, for their own removal or for break-glass.
 ///
@@ -19,7 +16,7 @@ use governance::wire::accounts::OrganizationRef;
 #[operation]
 pub async fn find_locking_policies(system: &System, organization: Option<&str>) -> Result<Vec<PolicyImpact>, Error> {
     let tx = system.store.read().await?;
-    let facts = facts::load_with_deleted(&tx, resolve_organization(&tx, organization).await?).await?;
+    let facts = facts::load_with_deleted(&tx, organizations::resolve(&tx, organization).await?).await?;
     let without_policies = Facts { policies: PolicySet::default().into(), ..facts.clone() };
     Ok(lockout(&without_policies, &facts.policies, LockoutAudience::Person, system.now()).policies)
 }
@@ -31,7 +28,7 @@ pub async fn find_locking_policies(system: &System, organization: Option<&str>) 
 #[operation]
 pub async fn force_unbind(system: &System, organization: Option<&str>, policy: &str) -> Result<Vec<String>, Error> {
     let tx = system.store.write().await?;
-    let organization = resolve_organization(&tx, organization).await?;
+    let organization = organizations::resolve(&tx, organization).await?;
     let facts = facts::load_for_change(&tx, organization).await?;
     let found = facts.policies.find(policy).ok_or_else(|| Error::Conflict(facts.policies.lookup_error(policy)))?;
     let unbind = facts.policies.bindings_of(found.id).map(|binding| Change::Unbind { binding: binding.id });
@@ -50,24 +47,4 @@ pub async fn force_unbind(system: &System, organization: Option<&str>, policy: &
     write_changes(&tx, system, &author, &applied, &facts).await?;
     tx.commit().await?;
     Ok(places)
-}
-
-/// Finds an organization by slug or name. Without a name, returns the only organization.
-async fn resolve_organization(tx: &Tx, text: Option<&str>) -> Result<OrganizationId, Error> {
-    let mut all: Vec<OrganizationRef> = Vec::new();
-    for id in organizations::list_ids(tx).await? {
-        all.push(organizations::reference(tx, id).await?);
-    }
-    let found = match text {
-        Some(text) => names::find(all.iter(), text, |one| [one.slug.as_str(), one.name.as_str()]),
-        None => all.iter().collect(),
-    };
-    if let Some(one) = names::only(&found) {
-        return Ok(one.id);
-    }
-    if all.is_empty() {
-        return Err(Error::NotFound(t!(errors.organization)));
-    }
-    let slugs: Vec<&str> = all.iter().map(|one| one.slug.as_str()).collect();
-    Err(Error::Conflict(t!(policies.name_organization, organizations = slugs.join(", "))))
 }

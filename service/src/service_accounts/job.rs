@@ -145,13 +145,7 @@ async fn find_trusting_token(
     if accounts.len() > 1 {
         return Err(Error::field("serviceAccount", t!(tokens.several_accounts)));
     }
-    // The oldest trust keeps its idempotency keys, unless only a newer one serves the merge queue's job. It takes over
-    // the bots of all, because at GitLab a retry of a bot's job has another starter, and must find the same request.
-    let is_merge_queue = claims.actor.as_deref() == MERGE_QUEUE_BOT.strip_prefix("github:");
-    let rank = |token: &Token| (is_merge_queue && !token.allow_merge_queue, token.id);
-    let bots = Vec::from_iter(matching.iter().flat_map(|(token, ..)| token.bots.clone()));
-    let chosen = matching.into_iter().min_by_key(|(token, ..)| rank(token));
-    chosen.map(|(token, name, started_by)| (Token { bots, ..token }, name, started_by)).ok_or_else(|| {
+    choose_trust(tx, matching, claims).await?.ok_or_else(|| {
         let part = |text: &Option<String>| text.as_ref().map(|text| format!(" {text}")).unwrap_or_default();
         let repository = claims.repository.as_ref().or(claims.project_path.as_ref()).cloned();
         let (repository, branch) = (part(&repository), part(&claims.git_ref));
@@ -166,6 +160,31 @@ async fn find_trusting_token(
         let advice = needed_environment.map(|name| t!(tokens.needs_environment, name)).unwrap_or_default();
         Error::IdToken(t!(tokens.job_not_trusted, job) + &advice)
     })
+}
+
+/// The oldest trust keeps its idempotency keys, unless only a newer one serves the merge queue's job. It takes over the
+/// bots of all, because at GitLab a retry of a bot's job has another starter, and must find the same request.
+///
+/// A bot's job can name its requester. So an unconfirmed trust serves its bots itself, and its maker can't approve.
+async fn choose_trust(
+    tx: &Tx,
+    matching: Vec<(Token, String, Vec<String>)>,
+    claims: &JobClaims,
+) -> Result<Option<(Token, String, Vec<String>)>, Error> {
+    let Some((first, ..)) = matching.first() else { return Ok(None) };
+    let roster = facts::roster(tx, first.organization).await?;
+    let is_confirmed = |token: &Token| roster.unconfirmed_secret(token.secret_id).is_none();
+    let confirmed = matching.iter().filter(|(token, ..)| is_confirmed(token));
+    let mut bots = Vec::from_iter(confirmed.flat_map(|(token, ..)| token.bots.clone()));
+
+    let is_merge_queue = claims.actor.as_deref() == MERGE_QUEUE_BOT.strip_prefix("github:");
+    let has_own_bot = |token: &Token| !is_confirmed(token) && lists_starter(token, claims);
+    let rank = |token: &Token| (is_merge_queue && !token.allow_merge_queue, !has_own_bot(token), token.id);
+    let chosen = matching.into_iter().min_by_key(|(token, ..)| rank(token));
+    Ok(chosen.map(|(mut token, name, started_by)| {
+        bots.append(&mut token.bots);
+        (Token { bots, ..token }, name, started_by)
+    }))
 }
 
 fn lists_starter(token: &Token, claims: &JobClaims) -> bool {

@@ -4,8 +4,9 @@
 //! its scopes allow, on requests that it opened itself. The member who started a job counts as the requester: see
 //! [`crate::requests::opening::open`]. A trusted job gets its secret from [`job`].
 //!
-//! Anyone with a service account's secret can open requests in other people's names, as can anyone who invites members.
-//! So managing service accounts requires `members.manage` as well as `tokens.manage`.
+//! Anyone with a service account's secret can open requests in other people's names. So managing service accounts
+//! requires `members.manage` as well as `tokens.manage`, and a new secret needs a confirmation
+//! ([`crate::accounts::confirmations`]).
 
 mod change;
 pub mod code_host_ids;

@@ -4,6 +4,7 @@ use super::{begin_authorized_write, check_can_grant_scopes, event_subject};
 use crate::store::Tx;
 use crate::store::audit::events;
 use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
+use crate::store::identity::makers;
 use crate::store::identity::service_accounts::{self as store, ServiceAccountRecord};
 use crate::store::identity::tokens as kept;
 use crate::store::identity::tokens::Token;
@@ -46,10 +47,13 @@ pub async fn issue(
         let expires_at = body.expires_in_days.map(|days| system.now() + TimeDelta::days(days));
         check_can_issue(&tx, caller, &account, expires_at, &roster).await?;
         let secret = new_secret();
-        let token = build_token(system, caller.organization, id, name, &secret, account.scopes, expires_at);
+        let secret_id = system.new_id();
+        let base = build_token(system, caller.organization, id, name, &secret, account.scopes, expires_at);
+        let token = Token { secret_id: Some(secret_id), ..base };
         tx.evidence().create_token_secret(token.id);
         tx.evidence().set_token_owner(id);
         insert_and_record(&tx, system, caller.actor(), &token).await?;
+        makers::save_secret(&tx, caller, token.id, secret_id).await?;
         record_created(&tx, caller, key, token.id.0, system.now()).await?;
         tx.commit().await?;
         Ok(TokenIssued { token: token.into_view(&roster, system.now()), secret })
@@ -91,8 +95,17 @@ pub async fn trust(
         // The secret is discarded, so no one can authenticate with it.
         let base =
             build_token(system, caller.organization, id, description.clone(), &new_secret(), account.scopes, None);
-        let token = Token { prefix: String::new(), pipeline: Some(pipeline), allow_merge_queue, bots, ..base };
+        let secret_id = system.new_id();
+        let token = Token {
+            prefix: String::new(),
+            pipeline: Some(pipeline),
+            allow_merge_queue,
+            bots,
+            secret_id: Some(secret_id),
+            ..base
+        };
         kept::insert(&tx, &token).await?;
+        makers::save_secret(&tx, caller, token.id, secret_id).await?;
         let detail = EventDetail::ServiceAccountChanged {
             change: t!(tokens.trusted_jobs, name = account.name, pipeline = description),
         };

@@ -26,12 +26,14 @@ pub async fn authenticate(system: &System, secret: &str) -> Result<Caller, Error
         tokens::record_use(&tx, token.id, previous, now, LAST_USED_UPDATE_INTERVAL).await?;
         tx.commit().await?;
     }
+    let secret = if previous { token.previous_secret_id } else { token.secret_id };
     Ok(Caller {
         organization: token.organization,
         member: token.owner,
         name: owner,
-        token: Some(TokenCaller { id: token.id, scopes: token.scopes, started_by }),
+        token: Some(TokenCaller { id: token.id, secret, scopes: token.scopes, started_by }),
         on_page: false,
         confirmed: None,
+        revision: None,
     })
 }

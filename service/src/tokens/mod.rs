@@ -99,5 +99,7 @@ pub(crate) fn build_token(
         pipeline: None,
         allow_merge_queue: false,
         bots: Vec::new(),
+        secret_id: None,
+        previous_secret_id: None,
     }
 }

@@ -6,7 +6,7 @@ use crate::secret::fingerprint;
 use crate::service_accounts::check_can_grant_scopes;
 use crate::store::audit::events;
 use crate::store::database::idempotency::{find_created, record_created, retry_on_conflict};
-use crate::store::identity::tokens;
+use crate::store::identity::{makers, tokens};
 use crate::store::organization::facts;
 use crate::{Caller, Error, Idempotency, System};
 use chrono::TimeDelta;
@@ -72,11 +72,14 @@ pub async fn rotate(
         token.prefix = secret::display_prefix(&secret);
         token.previous = (hours > 0).then(|| (previous, now + TimeDelta::hours(hours.into())));
         token.previous_used_at = None;
-        tokens::save_rotation(&tx, &token).await?;
         if roster.service_account(token.owner).is_some() {
+            let secret_id = system.new_id();
+            token.previous_secret_id = token.secret_id.replace(secret_id);
+            makers::save_secret(&tx, caller, token.id, secret_id).await?;
             tx.evidence().create_token_secret(token.id);
             tx.evidence().set_token_owner(token.owner);
         }
+        tokens::save_rotation(&tx, &token).await?;
         let detail = EventDetail::TokenRotated { previous_hours: hours };
         events::record(&tx, system, caller, t!(subjects.token, name = token.name), detail).await?;
         record_created(&tx, caller, key, token.id.0, now).await?;

@@ -171,7 +171,7 @@ async fn failed_email_is_retried_with_a_new_link() {
 async fn reset_and_verification_requests_fail_without_a_mail_server() {
     let (world, _) = world_with_cast().await;
     let refused = error_text(recovery::request(&world.system, "bo@example.com", CLIENT_IP).await);
-    assert_eq!(refused, "this server sends no email. Ask an admin of your organization");
+    assert_eq!(refused, "this server sends no email. Ask the server's administrator");
     let bo = login_id(&world, "bo@example.com").await;
     assert_eq!(error_text(email::request_verification(&world.system, bo).await), "no mail server is configured");
 }

@@ -69,7 +69,7 @@ async fn assigned_role_cannot_be_deleted() {
     let (world, cast) = world_with_cast().await;
     let lead = role_id(&world, &cast.di, "tech-lead").await;
     let refused = org_roles::delete(&world.system, &cast.di, lead).await;
-    assert_eq!(error_text(refused), "1 member has the role tech-lead. Remove it from them first");
+    assert_eq!(error_text(refused), "1 member has the role tech-lead: Ana. Remove it from them first");
 }
 
 #[tokio::test]

@@ -154,6 +154,7 @@ impl History<'_> {
             version: Set(1),
             opened_by_id: Set(None),
             awaited_session_id: Set(None),
+            secret_id: Set(None),
             outage_record_id: Set(None),
             leg: Set(None),
             polled_at: Set(None),

@@ -63,7 +63,9 @@ pub fn icon_and_tone(event: &EventView) -> (Glyph, Tone) {
         K::ClusterCreated | K::ClusterChanged | K::ClusterLabelled | K::ClusterGateChanged => {
             (Glyph::Server, Tone::Neutral)
         }
-        K::MemberInvited | K::MemberJoined | K::MemberReactivated => (Glyph::UserPlus, Tone::Neutral),
+        K::MemberInvited | K::MemberJoined | K::MemberConfirmed | K::MemberReactivated => {
+            (Glyph::UserPlus, Tone::Neutral)
+        }
         K::MemberChanged | K::MemberSynced => (Glyph::User, Tone::Neutral),
         K::MemberErased | K::PayloadsRemoved => (Glyph::Trash2, Tone::Neutral),
         K::ProviderLinked | K::ProviderUnlinked => (Glyph::Link, Tone::Neutral),
@@ -79,6 +81,7 @@ pub fn icon_and_tone(event: &EventView) -> (Glyph, Tone) {
         K::WebhookDisabled => (Glyph::Ban, Tone::Warn),
         K::TokenIssued
         | K::TokenRotated
+        | K::TokenConfirmed
         | K::WebhookSecretRotated
         | K::ExecutorSecretRotated
         | K::FactorAdded

@@ -6,7 +6,7 @@ use words::view;
 
 use super::LinkChips;
 use crate::form;
-use crate::kit::{Button, Card, Cell, Column, Form, Row, Size, Table, Variant};
+use crate::kit::{Badge, Button, Card, Cell, Column, Form, Row, Size, Table, Tone, Variant};
 use crate::moment::Moment;
 use crate::server_functions::invitations::RevokeInvitation;
 
@@ -36,9 +36,17 @@ pub fn InvitationTable(invitations: Vec<InvitationView>, moment: Moment) -> impl
 
 fn invitation_row(invitation: InvitationView, moment: Moment) -> impl IntoView {
     let label = t!(invitations.revoke_label, email = invitation.email);
+    let badge =
+        invitation.problem.is_some().then(|| view! { <Badge tone=Tone::Warn>{t!(invitations.invalid)}</Badge> });
+    let problem = invitation
+        .problem
+        .map(|problem| view! { <p class="text-sm text-muted">{t!(invitations.invite_again, problem)}</p> });
     view! {
         <Row>
-            <Cell><span class="cell-title">{invitation.email}</span></Cell>
+            <Cell>
+                <div class="flex flex-wrap items-center gap-2"><span class="cell-title">{invitation.email}</span> {badge}</div>
+                {problem}
+            </Cell>
             <Cell label=t!(invitations.org_roles)><LinkChips items=invitation.org_roles base_path="/settings/org-roles" /></Cell>
             <Cell label=t!(invitations.teams)><LinkChips items=invitation.teams base_path="/settings/teams" /></Cell>
             <Cell label=t!(invitations.invited_by)>{invitation.invited_by.name}</Cell>

@@ -33,6 +33,7 @@ pub fn MemberRow(member: MemberView) -> impl IntoView {
                             <a class="cell-title" href=format!("/settings/members/{}", member.id)>{member.name}</a>
                             <DeactivatedBadge active=member.active />
                             {member.duplicate_of.map(|_| view! { <Badge tone=Tone::Warn icon=Glyph::Copy>{t!(members.duplicate)}</Badge> })}
+                            {member.counts_as.map(|_| view! { <Badge tone=Tone::Warn>{t!(members.unconfirmed)}</Badge> })}
                         </div>
                         <p class="text-sm text-muted">{display_email(member.email)}</p>
                     </div>

@@ -30,6 +30,7 @@ mod seen_tokens;
 mod service_account;
 pub mod slack;
 mod token;
+mod unconfirmed;
 pub mod webhooks;
 
 pub(crate) use access::confirm_impact;
@@ -60,3 +61,4 @@ pub use seen_tokens::SeenTokens;
 pub use service_account::ServiceAccountFields;
 pub(crate) use token::shell_quote;
 pub use token::{ROTATE_LABELS, TokenRow, example_run_command, format_scopes, lifetime_choices};
+pub use unconfirmed::UnconfirmedCard;

@@ -157,6 +157,7 @@ mod tests {
             org_roles: Vec::new(),
             joined_at: governance::Timestamp::default(),
             duplicate_of: None,
+            counts_as: None,
         };
         let service_accounts = vec![Ref::new(uuid::Uuid::from_u128(2), "Deployments")];
         let choices =

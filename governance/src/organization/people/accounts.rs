@@ -88,12 +88,14 @@ impl Roster {
         self
     }
 
-    /// Copies the service accounts, code host usernames, duplicate members, co-requesters and grants from `other`.
+    /// Copies the service accounts, code host usernames, duplicate and unconfirmed members, co-requesters and grants
+    /// from `other`.
     #[must_use]
     pub fn with_pipelines_of(mut self, other: &Self) -> Self {
         self.data.accounts = other.data.accounts.clone();
         self.data.code_hosts = other.data.code_hosts.clone();
         self.data.duplicates = other.data.duplicates.clone();
+        self.data.unconfirmed = other.data.unconfirmed.clone();
         self.data.co_requesters = other.data.co_requesters.clone();
         self.data.access = other.data.access.clone();
         self.data.has_restrictions = other.data.has_restrictions;

@@ -37,6 +37,9 @@ pub(crate) enum Right {
         /// Whether it was sent before the organization's first approval. Recorded since 0.8.0.
         #[serde(rename = "fromSetup", default, skip_serializing_if = "std::ops::Not::not")]
         is_from_setup: bool,
+        /// Whether the account counted as the inviter until someone else confirmed it.
+        #[serde(rename = "needsConfirmation", default, skip_serializing_if = "std::ops::Not::not")]
+        needs_confirmation: bool,
     },
     Reactivation {
         member: MemberId,
@@ -63,13 +66,9 @@ pub struct GivenRight {
 }
 
 impl Evidence {
-    pub fn accept_invitation(&mut self, member: MemberId, by: MemberId) {
-        self.rights.push(Right::Invitation { member, by, is_from_setup: false });
-    }
-
-    /// Like [`Self::accept_invitation`], for one that was sent before the organization's first approval.
-    pub fn accept_invitation_from_setup(&mut self, member: MemberId, by: MemberId) {
-        self.rights.push(Right::Invitation { member, by, is_from_setup: true });
+    /// `is_from_setup` says whether the invitation was sent before the organization's first approval.
+    pub fn accept_invitation(&mut self, member: MemberId, by: MemberId, is_from_setup: bool) {
+        self.rights.push(Right::Invitation { member, by, is_from_setup, needs_confirmation: !is_from_setup });
     }
 
     pub fn reactivate(&mut self, member: MemberId) {
@@ -158,11 +157,13 @@ pub(crate) fn memberships(changes: &[StateChange]) -> impl Iterator<Item = Right
 }
 
 impl GivenRight {
-    /// Whether it's one of the invitations and tokens that every new organization needs. `has_first_approval` says
-    /// whether reviewers had approved any request when the right was given.
-    pub const fn belongs_to_setup(&self, has_first_approval: bool) -> bool {
+    /// Whether it's an invitation that a second person must confirm, or one of the invitations and tokens that every new
+    /// organization needs. `has_first_approval` says whether reviewers had approved any request when it was given.
+    pub const fn counts_only_if_taken_back(&self, has_first_approval: bool) -> bool {
         match self.right {
-            Right::Invitation { is_from_setup, .. } => is_from_setup || !has_first_approval,
+            Right::Invitation { is_from_setup, needs_confirmation, .. } => {
+                is_from_setup || needs_confirmation || !has_first_approval
+            }
             Right::Token { .. } => !has_first_approval,
             _ => false,
         }

@@ -172,7 +172,7 @@ impl History {
                     self.add_right(GivenRight { right, ..given });
                 }
             }
-            if given.belongs_to_setup(self.setup.is_over) {
+            if given.counts_only_if_taken_back(self.setup.is_over) {
                 self.quiet_rights.insert(self.rights.len());
             }
             self.add_right(given);

@@ -11,6 +11,7 @@ use crate::payloads::danger::Dangers;
 use crate::policy::PolicyMatch;
 use crate::reporting::evidence::ApprovalBasis;
 use crate::request::{Request, StateName};
+use crate::wire::unconfirmed::UnconfirmedView;
 use serde::{Deserialize, Serialize};
 use std::ops::Deref;
 
@@ -108,6 +109,10 @@ pub struct RequestContext {
     /// After a colleague's re-run, the second person who counts as the requester. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub co_requester: Option<Ref>,
+    /// An account or a token that someone must confirm before you can approve, or before the request can get all its
+    /// approvals. Left out in lists and long polls.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unconfirmed: Option<UnconfirmedView>,
     /// The last rejection of the same payload for this target, while the request is open. Left out in lists and long
     /// polls.
     #[serde(skip_serializing_if = "Option::is_none")]

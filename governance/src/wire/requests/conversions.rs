@@ -520,6 +520,9 @@ fn can_approve(request: &Request, facts: &Facts, viewer: Viewer, state: StateNam
     {
         return refuse(if bar.is_for_outsider(viewer.member, roster) { t!(grants.outsider) } else { bar.message() });
     }
+    if let Some(Err(refusal)) = names.first().map(|name| request.check_second_person(*name, roster)) {
+        return refuse(&refusal.to_string());
+    }
     if let Some(Err(refusal)) = names.first().map(|name| request.check_turn(*name, roster)) {
         return CanApprove { early: true, ..refuse(&format!("{}.", capital(&refusal.to_string()))) };
     }

@@ -89,6 +89,7 @@ impl World {
             assessment: None,
             admission: None,
             verified_run: Default::default(),
+            secret: None,
             awaited_session: None,
         }
     }

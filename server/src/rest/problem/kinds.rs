@@ -27,6 +27,8 @@ kinds! {
         t!(problems.policy_violations_help);
     NOT_ELIGIBLE = "not-eligible", FORBIDDEN, t!(problems.not_eligible_title),
         t!(problems.not_eligible_help);
+    SAME_PERSON = "same-person", FORBIDDEN, t!(problems.same_person_title),
+        t!(problems.same_person_help);
     ALREADY_REVIEWED = "already-reviewed", CONFLICT, t!(problems.already_reviewed_title),
         t!(problems.already_reviewed_help);
     NOT_YOUR_TURN = "not-your-turn", CONFLICT, t!(problems.not_your_turn_title),

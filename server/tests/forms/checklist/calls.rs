@@ -31,7 +31,11 @@ impl Call {
         Self { method: Method::PUT, ..Self::post(path, body) }
     }
 
-    fn delete(path: &str) -> Self {
+    pub fn patch(path: &str, body: Value) -> Self {
+        Self { method: Method::PATCH, ..Self::post(path, body) }
+    }
+
+    pub fn delete(path: &str) -> Self {
         Self { method: Method::DELETE, path: path.to_owned(), body: None }
     }
 }
@@ -83,7 +87,7 @@ impl CallGenerator<'_> {
             return Some(Call::post("/policy-bindings", merged(self.pick(&places), json!({ "policy": policy["id"] }))));
         }
         let path = self.any_path("/policy-bindings").await?;
-        let observe = Call { method: Method::PATCH, ..Call::post(&path, json!({ "mode": "observe" })) };
+        let observe = Call::patch(&path, json!({ "mode": "observe" }));
         Some(if self.random.random_bool(0.3) { observe } else { Call::delete(&path) })
     }
 

@@ -2,7 +2,7 @@
 //! hosts it, and no outsider may become an approver.
 //!
 //! `COUNTERSIGN_SEQUENCES` sets the number of sequences for each test, and `COUNTERSIGN_SEQUENCES_SEED` the first seed.
-//! Break-glass and managing people are left out, because they do let an owner through.
+//! Break-glass is left out, because it does let an owner through. [`super::lone_admin`] covers managing people.
 
 use axum::http::Method;
 use chrono::TimeDelta;
@@ -66,7 +66,7 @@ async fn prepare(acme: &Installation) -> String {
     acme.create("/requests", deployment()).await
 }
 
-fn setting(name: &str, default: u64) -> u64 {
+pub(super) fn setting(name: &str, default: u64) -> u64 {
     std::env::var(name).map_or(default, |text| text.parse().expect(name))
 }
 

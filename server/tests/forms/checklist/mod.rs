@@ -3,6 +3,7 @@
 mod brief;
 mod calls;
 mod first_change;
+mod lone_admin;
 mod lone_owner;
 mod promise;
 mod resources;

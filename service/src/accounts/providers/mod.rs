@@ -24,6 +24,7 @@ pub mod rules;
 pub mod scim;
 mod sign_in;
 mod unlink;
+mod vouching;
 
 pub use link::link;
 pub use managed::ProviderManagedFields;

@@ -9,7 +9,7 @@ use super::{Provider, scim};
 use crate::directory::lost_rights;
 use crate::directory::{grants, impact};
 use crate::store::audit::events;
-use crate::store::identity::providers;
+use crate::store::identity::{makers, providers};
 use crate::store::organization::facts;
 use crate::{Caller, Error, System, input};
 use governance::authoring::impact::{Impact, MemberImpact, reduces_access};
@@ -66,7 +66,8 @@ pub async fn edit(
     let roster = facts::roster(&tx, organization).await?;
     let before = providers::rules(&tx, organization).await?.without_deleted(&roster);
     let scim_views = scim::connection_views(&tx, system, organization, &roster).await?;
-    let after = validate_rules(system, &change(to_body(&before)), &before, &scim_views, &roster)?;
+    let author = makers::for_caller(&tx, caller).await?;
+    let after = validate_rules(system, &change(to_body(&before)), &before, author, &scim_views, &roster)?;
     grants::check_can_grant(&roster, caller.member, &newly_granted_roles(&after, &before))?;
 
     let mut moved: BTreeMap<MemberId, (Member, &Provider)> = BTreeMap::new();
@@ -123,6 +124,7 @@ fn validate_rules(
     system: &System,
     body: &SignOnBody,
     before: &SignOnRules,
+    author: MemberId,
     scim_views: &[ScimView],
     roster: &Roster,
 ) -> Result<SignOnRules, Error> {
@@ -148,7 +150,9 @@ fn validate_rules(
             let field = if matches!(people, Joiners::Group(_)) { "group" } else { "domain" };
             errors.add(format!("{path}.{field}"), t!(single_sign_on.already_has_rule));
         }
-        rules.joining.push(JoiningRule { issuer, people, role });
+        let stored = before.joining.iter().find(|rule| rule.issuer == issuer && rule.people == people);
+        let author = stored.map_or(Some(author), |rule| rule.author);
+        rules.joining.push(JoiningRule { issuer, people, role, author });
     }
     for (index, rule_input) in body.groups.iter().enumerate() {
         let path = format!("groups[{index}]");

@@ -128,7 +128,7 @@ pub(super) async fn lock_organizations(
     let mut affected = BTreeSet::from_iter(providers::organizations_with_rules(tx).await?);
     affected
         .extend(connections::for_issuer(tx, &provider.issuer).await?.iter().map(|connection| connection.organization));
-    if change != LinkChange::None {
+    if change != LinkChange::None || !provider.domains.is_empty() {
         affected.extend(logins::memberships(tx, login).await?.into_iter().map(|(organization, ..)| organization));
     }
     for organization in &affected {
@@ -150,7 +150,9 @@ pub(super) async fn update_memberships(
     let affected = lock_organizations(tx, provider, login.id, change).await?;
     for &organization in &affected {
         let roster = &facts::roster(tx, organization).await?;
-        sync_membership(MemberSync { tx, system, organization, provider, roster }, identity, login, change).await?;
+        let sync = MemberSync { tx, system, organization, provider, roster };
+        sync_membership(sync, identity, login, change).await?;
+        sync.confirm_on_login(identity, login).await?;
         lost_rights::end_sessions_and_access(tx, system, organization, Actor::System).await?;
     }
     scim::confirm_address(tx, system, identity, login).await?;
@@ -309,7 +311,8 @@ async fn sync_membership(
     }
     let person =
         ProviderIdentity { issuer: &identity.issuer, email: &identity.email, groups: identity.groups.as_ref() };
-    let roles = sync.rules().await?.roles_on_join(&person);
+    let rules = sync.rules().await?;
+    let roles = rules.roles_on_join(&person);
     if roles.is_empty() {
         return Ok(());
     }
@@ -318,5 +321,7 @@ async fn sync_membership(
         return Ok(());
     }
     let new = sync.add_member(login, login.name.clone()).await?;
+    let author = rules.author_on_join(&person).filter(|_| !sync.provider.vouches_for(&identity.email));
+    sync.record_maker(new.id, &identity.email, author).await?;
     sync.sync_groups(&new, &Member { roles, ..new.clone() }).await
 }

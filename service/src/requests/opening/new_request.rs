@@ -85,6 +85,7 @@ impl NewRequest {
             guards: Some(self.guards.clone()),
             requester: people.requester,
             token: caller.token.as_ref().map(|token| token.id),
+            secret: caller.token.as_ref().and_then(|token| token.secret),
             opened_by: people.opened_by,
             triggered_by: people.triggered_by.clone(),
             reason: self.reason.clone(),

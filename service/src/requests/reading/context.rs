@@ -8,6 +8,7 @@ use super::comparison::{keep_visible, update_if_due};
 use super::job::load_job_view;
 use super::show::require_read_or_open_scope;
 use super::view::ViewContext;
+use crate::accounts::confirmations;
 use crate::blocking::blocking_if_many_members;
 use crate::requests::deciding::warnings::load_warnings;
 use crate::store::Tx;
@@ -68,6 +69,7 @@ pub(in crate::requests) async fn load_context(
     let absent = current.loaded.hints.absent;
     if state == StateName::Pending {
         context.warnings = load_warnings(tx, caller, current, now).await?;
+        context.unconfirmed = confirmations::find_blocking(tx, caller, request, &facts.roster).await?;
     } else {
         context.approval_basis = current.loaded.hints.basis;
     }

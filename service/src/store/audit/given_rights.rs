@@ -27,7 +27,7 @@ pub(in crate::store) async fn insert(
         return Ok(());
     }
     let has_first_approval = first_approval::exists(tx, organization).await?;
-    let rights = Vec::from_iter(rights.iter().filter(|given| !given.belongs_to_setup(has_first_approval)));
+    let rights = Vec::from_iter(rights.iter().filter(|given| !given.counts_only_if_taken_back(has_first_approval)));
 
     let row = |given: &GivenRight| {
         Ok(ActiveModel {

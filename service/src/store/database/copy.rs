@@ -59,6 +59,7 @@ tables! {
     actions,
     environments,
     tokens,
+    makers,
     pipeline_sessions,
     code_host_ids,
     code_host_tokens,

@@ -20,6 +20,8 @@ pub struct Invitation {
     pub teams: Vec<TeamId>,
     /// `None` if the installation's administrator invited the first owner.
     pub invited_by: Option<MemberId>,
+    /// The member whom the account counts as. Differs from `invited_by` if that is a service account.
+    pub made_by: Option<MemberId>,
     pub created_at: Timestamp,
     pub expires_at: Timestamp,
 }
@@ -32,6 +34,7 @@ fn from_row(row: invitations::Model) -> Result<Invitation, Error> {
         roles: json::deserialize(&row.role_ids)?,
         teams: json::deserialize(&row.team_ids)?,
         invited_by: row.invited_by.map(MemberId),
+        made_by: row.made_by.or(row.invited_by).map(MemberId),
         created_at: row.created_at,
         expires_at: row.expires_at,
     })
@@ -46,6 +49,7 @@ pub async fn insert(tx: &Tx, invitation: &Invitation, hash: &str) -> Result<(), 
         team_ids: Set(json::serialize(&invitation.teams)?),
         secret_hash: Set(hash.to_owned()),
         invited_by: Set(invitation.invited_by.map(|id| id.0)),
+        made_by: Set(invitation.made_by.map(|id| id.0)),
         created_at: Set(invitation.created_at),
         expires_at: Set(invitation.expires_at),
         accepted_at: Set(None),

@@ -10,6 +10,7 @@ pub mod factors;
 pub mod invitations;
 pub mod known_browsers;
 pub mod logins;
+pub(crate) mod makers;
 pub mod pipeline_sessions;
 pub mod providers;
 pub mod scim;

@@ -9,7 +9,7 @@ use crate::store::entities::{members, tokens};
 use chrono::TimeDelta;
 use governance::Timestamp;
 use governance::delivery::pipelines::TrustedPipeline;
-use governance::ids::{MemberId, OrganizationId, TokenId};
+use governance::ids::{MemberId, OrganizationId, SecretId, TokenId};
 use governance::organization::people::Roster;
 use governance::wire::Ref;
 use governance::wire::directory::{TokenScope, TokenView};
@@ -45,6 +45,9 @@ pub struct Token {
     pub allow_merge_queue: bool,
     /// The account names of the bots that can start the pipeline's jobs.
     pub bots: Vec<String>,
+    /// Identifies a service account's secret, if its maker is known.
+    pub secret_id: Option<SecretId>,
+    pub previous_secret_id: Option<SecretId>,
 }
 
 /// The token that a presented secret belongs to.
@@ -63,6 +66,13 @@ impl Token {
     /// Returns whether the token is neither revoked nor expired.
     pub fn is_usable(&self, now: Timestamp) -> bool {
         self.revoked_at.is_none() && self.expires_at.is_none_or(|at| at > now)
+    }
+
+    /// Returns the secrets that work, of those whose maker is known.
+    pub fn usable_secrets(&self, now: Timestamp) -> impl Iterator<Item = SecretId> {
+        let has_previous = self.previous.as_ref().is_some_and(|(_, until)| now < *until);
+        let secrets = [self.secret_id, self.previous_secret_id.filter(|_| has_previous)];
+        secrets.into_iter().flatten().filter(move |_| self.is_usable(now))
     }
 
     /// Builds the token's view. Includes the previous secret's expiry and last use only while that secret is still
@@ -102,6 +112,8 @@ fn from_row(row: tokens::Model) -> Result<Token, Error> {
         expires_at: row.expires_at,
         last_used_at: row.last_used_at,
         revoked_at: row.revoked_at,
+        secret_id: row.secret_id.map(SecretId),
+        previous_secret_id: row.previous_secret_id.map(SecretId),
         allow_merge_queue: row.allow_merge_queue,
         bots: row.bots.as_deref().map(json::deserialize).transpose()?.unwrap_or_default(),
         pipeline: row.pipeline.as_deref().map(json::deserialize).transpose()?,
@@ -120,6 +132,8 @@ pub async fn insert(tx: &Tx, token: &Token) -> Result<(), Error> {
         previous_hash: Set(None),
         previous_until: Set(None),
         previous_used_at: Set(None),
+        secret_id: Set(token.secret_id.map(|id| id.0)),
+        previous_secret_id: Set(None),
         scopes: Set(json::serialize(&token.scopes)?),
         created_at: Set(token.created_at),
         expires_at: Set(token.expires_at),
@@ -206,6 +220,11 @@ pub(crate) async fn newest_request(tx: &Tx, organization: OrganizationId, id: To
     Ok(latest.into_iter().find(|(_, token)| *token == Some(id.0)).map(|(number, _)| number.unsigned_abs()))
 }
 
+pub(crate) async fn find(tx: &Tx, organization: OrganizationId, id: TokenId) -> Result<Token, Error> {
+    let query = tokens::Entity::find_by_id(id.0).filter(tokens::Column::OrganizationId.eq(organization.0));
+    from_row(query.one(&**tx).await?.ok_or(Error::NotFound(t!(errors.token)))?)
+}
+
 /// Loads and locks a token for an update.
 pub async fn lock(tx: &Tx, organization: OrganizationId, id: TokenId) -> Result<Token, Error> {
     let query = tokens::Entity::find_by_id(id.0).filter(tokens::Column::OrganizationId.eq(organization.0));
@@ -277,6 +296,8 @@ pub async fn save_rotation(tx: &Tx, token: &Token) -> Result<(), Error> {
         secret_hash: Set(token.secret_hash.clone()),
         previous_hash: Set(hash),
         previous_until: Set(until),
+        secret_id: Set(token.secret_id.map(|id| id.0)),
+        previous_secret_id: Set(token.previous_secret_id.map(|id| id.0)),
         previous_used_at: Set(token.previous_used_at),
         expires_at: Set(token.expires_at),
         ..Default::default()

@@ -31,16 +31,24 @@ impl Company {
 }
 
 #[tokio::test]
-async fn first_week_of_a_colleague_is_one_entry_and_one_alert() {
+async fn confirmed_invitee_is_no_entry() {
     let company = Company::with_sre_policy().await.finish_setup().await;
-    let (di, gus) = (&company.cast.di, company.invite("Gus", "gus@example.com", "SRE").await);
+    let gus = company.invite("Gus", "gus@example.com", "SRE").await;
+    company.deploy(&company.cast.di, "api/production", &[&gus]).await;
+    company.assert_pointed_out(&[]).await;
+}
+
+#[tokio::test]
+async fn first_week_in_a_team_is_one_entry_and_one_alert() {
+    let company = Company::with_sre_policy().await.finish_setup().await;
+    let (di, gus) = (&company.cast.di, company.add_gus_to_sre().await);
     company.deploy(&company.cast.el, "api/production", &[&gus]).await;
     company.assert_pointed_out(&[]).await;
     for days in [2, 2, 2, 1] {
         company.pass(TimeDelta::days(days));
         company.deploy(di, "api/production", &[&gus]).await;
     }
-    let sentence = "Gus joined by invitation from Di on 7 Jan 2026, 12:00, and Gus approved these 3 requests by Di.";
+    let sentence = "Di added Gus to the team SRE on 7 Jan 2026, 12:00, and Gus approved these 3 requests by Di.";
     company.assert_pointed_out(&[sentence]).await;
     let alert = notifications::list_alerts(company.system(), di, false, &Default::default())
         .await
@@ -48,10 +56,7 @@ async fn first_week_of_a_colleague_is_one_entry_and_one_alert() {
         .items
         .remove(0)
         .event;
-    assert!(
-        alert.prominent && alert.sentence.ends_with("from Di 2 days 1 hour earlier, and Gus approved"),
-        "{alert:?}"
-    );
+    assert!(alert.prominent && alert.sentence.ends_with("SRE 2 days 1 hour earlier, and Gus approved"), "{alert:?}");
 }
 
 #[tokio::test]
@@ -79,11 +84,14 @@ async fn invitation_from_the_setup_is_no_exception_when_it_is_accepted_later() {
 #[tokio::test]
 async fn staging_is_only_counted_and_leaves_the_alert_to_production() {
     let company = Company::with_open_policy().await.finish_setup().await;
-    let gus = company.invite("Gus", "gus@example.com", "SRE").await;
-    company.deploy(&company.cast.di, "api/staging", &[&gus]).await;
+    let cast = &company.cast;
+    for active in [false, true] {
+        company.edit_member(cast.cy.member, json!({ "active": active })).await;
+    }
+    company.deploy(&cast.di, "api/staging", &[&cast.cy]).await;
     company.assert_pointed_out(&[]).await;
-    company.deploy(&company.cast.di, "api/production", &[&gus]).await;
-    company.assert_pointed_out(&["Gus joined by invitation"]).await;
+    company.deploy(&cast.di, "api/production", &[&cast.cy]).await;
+    company.assert_pointed_out(&["Di reactivated Cy"]).await;
 }
 
 #[tokio::test]

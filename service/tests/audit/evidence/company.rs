@@ -12,7 +12,7 @@ use governance::ids::{BindingId, EnvironmentId, MemberId, RequestId, TemplateId}
 use governance::reporting::evidence::Evidence;
 use governance::reporting::report::{Report, ReportFormat, Selection};
 use serde_json::{Value, json};
-use service::accounts::{invitations, login};
+use service::accounts::{confirmations, invitations, login};
 use service::directory::{environments, members};
 use service::page::PageRequest;
 use service::policies::ChangeReason;
@@ -120,6 +120,12 @@ impl Company {
         self.accept_invitation(name, &self.send_invitation(email, team).await).await
     }
 
+    pub async fn add_gus_to_sre(&self) -> Caller {
+        let gus = self.invite("Gus", "gus@example.com", "platform").await;
+        self.edit_member(gus.member, json!({ "teams": ["SRE"] })).await;
+        gus
+    }
+
     pub async fn send_invitation(&self, email: &str, team: &str) -> String {
         let invitation = body(json!({ "email": email, "orgRoles": ["member"], "teams": [team] }));
         invitations::create(self.system(), &self.cast.di, invitation, None).await.unwrap().url
@@ -128,7 +134,15 @@ impl Company {
     pub async fn accept_invitation(&self, name: &str, link: &str) -> Caller {
         let acceptance = body(json!({ "name": name, "password": PASSWORD }));
         let joined = invitations::accept(self.system(), link_secret(link), acceptance).await.unwrap();
+        self.confirm_all().await;
         login::caller(self.system(), joined.login, Some(joined.organization)).await.unwrap()
+    }
+
+    /// Cy confirms Di's new accounts and tokens.
+    async fn confirm_all(&self) {
+        for waiting in confirmations::list(self.system(), &self.cast.cy).await.unwrap() {
+            confirmations::confirm(self.system(), &self.cast.cy, &[waiting.id]).await.unwrap();
+        }
     }
 
     /// Di creates a service account, and a token for it.
@@ -142,6 +156,7 @@ impl Company {
     pub async fn create_token(&self, account: MemberId) -> Caller {
         let (system, di) = (self.system(), &self.cast.di);
         let issued = service_accounts::issue(system, di, account, body(json!({ "name": "ci" })), None).await.unwrap();
+        self.confirm_all().await;
         tokens::authenticate(system, &issued.secret).await.unwrap()
     }
 

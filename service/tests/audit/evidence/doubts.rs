@@ -160,7 +160,7 @@ async fn password_link_of_the_requester_is_in_doubt_as_the_first_approval() {
 async fn doubt_comes_before_an_older_routine_right_in_the_terminal_too() {
     let company = Company::with_sre_policy().await.finish_setup().await;
     let cast = &company.cast;
-    let gus = company.invite("Gus", "gus@example.com", "SRE").await;
+    let gus = company.add_gus_to_sre().await;
     company.deploy(&cast.di, "api/production", &[&gus]).await;
     company.record_password_link(&cast.ana).await;
     company.deploy(&cast.di, "api/production", &[&cast.ana]).await;
@@ -203,7 +203,7 @@ async fn newer_routine_right_hides_no_doubt() {
 #[tokio::test]
 async fn routine_right_is_one_line_that_names_its_approved_changes() {
     let company = Company::with_sre_policy().await.finish_setup().await;
-    let gus = company.invite("Gus", "gus@example.com", "SRE").await;
+    let gus = company.add_gus_to_sre().await;
     for _ in 0..2 {
         company.deploy(&company.cast.di, "api/production", &[&gus]).await;
     }

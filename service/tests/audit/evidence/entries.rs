@@ -80,7 +80,7 @@ async fn ordinary_quarter_needs_little_attention_and_three_planted_changes_come_
         company.pass(TimeDelta::days(7));
         match week {
             // The admin's next release is the new colleague's first approval.
-            2 => sre = company.invite("Gus", "gus@example.com", "SRE").await,
+            2 => sre = company.add_gus_to_sre().await,
             4 => company.world.deactivate(di, cast.ana.member).await,
             5 | 9 => company.review(company.emergency().await, true).await,
             7 => sre = company.invite("Hal", "hal@example.com", "SRE").await,

@@ -19,11 +19,13 @@ use crate::components::plain_text::one_line;
 use crate::form;
 use crate::kit::{Button, Form, Glyph, LinkButton, Size, Variant};
 use crate::moment::Moment;
+use crate::server_functions::members::ConfirmMembers;
 use crate::server_functions::requests::NudgeRequest;
 
 pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
     let context = &facts.request.context;
     let mut checks = Vec::from_iter(facts.change_request.as_ref().map(|comment| changes_requested(comment, facts)));
+    checks.extend(unconfirmed(facts));
     checks.extend(rejections(facts));
     for (index, warning) in context.warnings.iter().enumerate() {
         checks.push(Check::new(format!("warning-{index}"), CheckState::Warning, reveal_hidden(warning).0));
@@ -52,6 +54,27 @@ fn changes_requested(comment: &EventView, facts: &CheckFacts) -> Check {
         view! { <div class="actions">{resubmit} <a class="link" href=href>{t!(request.read_comment)}</a></div> };
     let check = Check::new("changes", CheckState::Warning, title).with_remark(excerpt);
     check.with_details(details).open_if(can_resubmit)
+}
+
+/// Names an account or a token that keeps someone from approving, and the people who can confirm it.
+fn unconfirmed(facts: &CheckFacts) -> Option<Check> {
+    let unconfirmed = facts.request.context.unconfirmed.as_ref()?;
+    let check = Check::new("unconfirmed", CheckState::Blocked, reveal_hidden(&unconfirmed.describe()).0);
+    if !unconfirmed.can_confirm {
+        return Some(check.with_remark(reveal_hidden(&unconfirmed.confirmers).0));
+    }
+
+    let id = unconfirmed.id.to_string();
+    let request = facts.request.id.to_string();
+    let details = view! {
+        <p>{t!(members.confirm_hint)}</p>
+        <Form action={form::action::<ConfirmMembers>()} bare=true>
+            <input type="hidden" name="ids[]" value=id />
+            <input type="hidden" name="request" value=request />
+            <Button size=Size::Small>{t!(members.confirm)}</Button>
+        </Form>
+    };
+    Some(check.with_details(details).open_if(true))
 }
 
 /// Names each rejected request once.

@@ -82,8 +82,7 @@ async fn load_form(system: &System, viewer: &Viewer, pending: &[InvitationView])
         Some("approver") => service::home::setup_progress(system, &viewer.caller).await?.and_then(|one| one.shortage),
         _ => None,
     };
-    let is_invited =
-        |team: &Ref| pending.iter().any(|one| one.expires_at > viewer.moment.now && one.teams.contains(team));
+    let is_invited = |team: &Ref| pending.iter().any(|one| one.problem.is_none() && one.teams.contains(team));
     let missing_teams = shortage.iter().flat_map(|shortage| &shortage.teams).filter(|team| !is_invited(team));
     Ok(InviteFormData {
         missing_teams: missing_teams.map(|team| team.id.to_string()).collect(),

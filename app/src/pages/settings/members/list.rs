@@ -3,8 +3,10 @@
 use governance::Permission;
 use governance::ids::TeamId;
 use governance::wire::directory::MemberView;
+use governance::wire::unconfirmed::UnconfirmedView;
 use governance::wire::{Page, Ref};
 use leptos::prelude::*;
+use service::accounts::confirmations;
 use service::directory::members::MemberFilter;
 use service::directory::{duplicates, members, teams};
 use service::page::PageRequest;
@@ -12,7 +14,7 @@ use words::view;
 
 use super::invitations::Invitations;
 use crate::components::requests::hidden_chars::reveal_hidden;
-use crate::components::settings::{DuplicatesNotice, MemberRow, SettingsFrame, SettingsSection};
+use crate::components::settings::{DuplicatesNotice, MemberRow, SettingsFrame, SettingsSection, UnconfirmedCard};
 use crate::kit::{
     ActiveFilter, Card, Choice, Column, EmptyState, FilterChips, FilterForm, Filters, Glyph, LinkButton, Select, Size,
     Table, Variant,
@@ -96,6 +98,8 @@ struct MembersPageData {
     members: Page<MemberView>,
     /// Empty unless the viewer can manage members.
     duplicates: Vec<MemberView>,
+    /// Empty unless the viewer can review requests or manage members.
+    unconfirmed: Vec<UnconfirmedView>,
     /// `None` unless the viewer can manage members.
     invitations: Option<Invitations>,
     teams: Vec<Ref>,
@@ -122,11 +126,25 @@ async fn load() -> Result<MembersPageData, AppError> {
         duplicates = duplicates::list(&system, &viewer.caller).await?;
         invitations = Some(Invitations::load(&system, &viewer).await?);
     }
-    Ok(MembersPageData { viewer, members, duplicates, invitations, teams, query: list_query, has_previous_page })
+    let mut unconfirmed = Vec::new();
+    if viewer.can(Permission::MembersManage) || viewer.can(Permission::RequestsReview) {
+        unconfirmed = confirmations::list(&system, &viewer.caller).await?;
+    }
+    Ok(MembersPageData {
+        viewer,
+        members,
+        duplicates,
+        unconfirmed,
+        invitations,
+        teams,
+        query: list_query,
+        has_previous_page,
+    })
 }
 
 fn render(page_data: MembersPageData) -> impl IntoView {
-    let MembersPageData { viewer, members, duplicates, invitations, teams, query, has_previous_page } = page_data;
+    let MembersPageData { viewer, members, duplicates, unconfirmed, invitations, teams, query, has_previous_page } =
+        page_data;
     let actions = invitations.as_ref().is_some_and(|one| !one.has_form()).then(|| {
         view! { <LinkButton href="/settings/members?invite=people" variant=Variant::Primary icon=Glyph::UserPlus>{t!(members.invite)}</LinkButton> }
     });
@@ -150,6 +168,7 @@ fn render(page_data: MembersPageData) -> impl IntoView {
         <SettingsFrame viewer section=SettingsSection::Members description=SettingsSection::Members.description() actions=actions.map(IntoAny::into_any)>
             <DuplicatesNotice duplicates />
             {invitations.map(Invitations::render)}
+            <UnconfirmedCard unconfirmed />
             <FilterForm parts=LIST_ID>
                 <Filters label=t!(members.filters) search=t!(members.search) searched=query.value(field::TEXT)>
                     <Select name=field::TEAM label=t!(members.team_filter) blank=t!(members.any_team) choices=by_team selected=query.value(field::TEAM) />

@@ -6,16 +6,18 @@ use governance::organization::people::OWNER;
 use governance::wire::directory::{OrgRoleBody, OrgRoleView};
 use leptos::prelude::*;
 use service::directory::org_roles;
+use service::revisions::Record;
 use words::view;
 
 use super::LABELS;
 use crate::components::settings::{
     ConfirmImpact, DestructiveActionCard, OrgRoleFields, PermissionFacts, SettingsFrame, SettingsSection,
 };
-use crate::form::FormHandle;
+use crate::form::{FormHandle, RevisionInput};
 use crate::kit::{Badge, Button, Card, ErrorSummary, Form, Variant};
 use crate::server_functions::org_roles::{DeleteOrgRole, UpdateOrgRole};
 use crate::session::{system, viewer};
+use crate::status::to_sentence;
 use crate::{AppError, form, page};
 
 #[component]
@@ -25,15 +27,19 @@ pub fn OrgRolePage() -> impl IntoView {
             let id: OrgRoleId = page::param("id")?;
             let viewer = viewer().await?;
             let role = org_roles::show(&system()?, &viewer.caller, id).await?;
-            Ok::<_, AppError>((viewer, role))
+            let mut uses = None;
+            if viewer.can(Permission::OrganizationManage) && !role.built_in {
+                uses = org_roles::find_uses(&system()?, &viewer.caller, id).await?;
+            }
+            Ok::<_, AppError>((viewer, role, uses))
         },
-        |(viewer, role)| {
+        |(viewer, role, uses)| {
             let title = role.name.clone();
             let description = describe_holder_count(role.holders);
             let badges = role.built_in.then(|| view! { <Badge>{t!(settings.built_in)}</Badge> });
             let fixed = role.built_in && role.name == OWNER;
             let content = if viewer.can(Permission::OrganizationManage) && !fixed {
-                view! { <EditOrgRole role /> }.into_any()
+                view! { <EditOrgRole role uses /> }.into_any()
             } else {
                 view! { <PermissionFacts permissions=role.permissions fixed /> }.into_any()
             };
@@ -54,15 +60,16 @@ fn describe_holder_count(holders: usize) -> String {
 }
 
 #[component]
-fn EditOrgRole(role: OrgRoleView) -> impl IntoView {
+fn EditOrgRole(role: OrgRoleView, uses: Option<String>) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<UpdateOrgRole>());
+    let record = Record::OrgRole(role.id.into());
     let stored = OrgRoleBody {
         name: role.name.clone(),
         permissions: role.permissions.iter().map(|permission| permission.key().to_owned()).collect(),
     };
     let built_in = role.built_in;
     let delete = (!built_in).then(|| {
-        let text = if role.holders == 0 { t!(org_roles.delete_text) } else { t!(org_roles.delete_text_in_use) };
+        let text = uses.map_or_else(|| t!(org_roles.delete_text).to_owned(), |uses| to_sentence(&uses));
         view! {
             <DestructiveActionCard
                 id="delete"
@@ -79,6 +86,7 @@ fn EditOrgRole(role: OrgRoleView) -> impl IntoView {
         <Card>
             <Form action={form::action::<UpdateOrgRole>()}>
                 <ErrorSummary errors=form.problems(&LABELS) />
+                <RevisionInput record form />
                 <input type="hidden" name="id" value=role.id.to_string() />
                 <OrgRoleFields form stored built_in />
                 <ConfirmImpact impact=form.impact() />

@@ -46,7 +46,9 @@ pub async fn connect(
     };
     let secret = tokens::new_secret();
     let secret_hash = secret::fingerprint(&secret);
-    connections::save(&tx, ScimConnection { id, organization, issuer, role, secret_hash, last_used_at: None }).await?;
+    let made_by = Some(caller.member);
+    let connection = ScimConnection { id, organization, issuer, role, secret_hash, last_used_at: None, made_by };
+    connections::save(&tx, connection).await?;
     record_created(&tx, caller, key, id, system.now()).await?;
     record_and_commit(tx, system, caller, change).await?;
     Ok(ScimToken { url: url(system), secret })

@@ -34,7 +34,7 @@ pub(super) async fn sync_user(
 ) -> Result<(), Error> {
     let email = user.resource.attributes.email();
     if user.active {
-        correct_address(sync, user, &email).await?;
+        correct_address(sync, connection, user, &email).await?;
     }
     if user.member.is_none() {
         user.member = find_member_for_user(sync, connection, user).await?;
@@ -217,6 +217,7 @@ async fn create_member(
     };
     sync.log_change(&name, t!(single_sign_on.gave_access, name)).await?;
     let new = sync.add_member(&login, name).await?;
+    sync.record_maker(new.id, &new.email, connection.made_by).await?;
     user.member = Some(new.id);
     users::save(sync.tx, connection.id, user).await?;
     let roles = sync.roster.role(connection.role).map(|role| role.id).into_iter().collect();
@@ -235,7 +236,12 @@ async fn sync_name(sync: MemberSync<'_>, member: &Member, user: &User) -> Result
 
 /// Changes the address of a member who has never logged in. If another login has the new address, the member was added
 /// by mistake and is deactivated.
-async fn correct_address(sync: MemberSync<'_>, user: &mut StoredScimUser, email: &str) -> Result<(), Error> {
+async fn correct_address(
+    sync: MemberSync<'_>,
+    connection: &ScimConnection,
+    user: &mut StoredScimUser,
+    email: &str,
+) -> Result<(), Error> {
     let tx = sync.tx;
     let Some(member) = user.member.and_then(|id| sync.roster.member(id)) else { return Ok(()) };
     if member.email == email || grants::owner_role(sync.roster).is_some_and(|owner| member.roles.contains(&owner)) {
@@ -252,5 +258,7 @@ async fn correct_address(sync: MemberSync<'_>, user: &mut StoredScimUser, email:
         return deactivate(sync, member).await;
     }
     logins::change_email(tx, login.id, email, None).await?;
+    // The holder of the new address gets the account.
+    sync.record_maker(member.id, email, connection.made_by).await?;
     sync.log_change(&member.name, t!(subjects.changed_email, before = member.email, after = email)).await
 }

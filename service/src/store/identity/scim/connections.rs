@@ -5,7 +5,7 @@ use crate::Error;
 use crate::store::Tx;
 use crate::store::entities::scim_connections::{Column as C, Entity, Model};
 use governance::Timestamp;
-use governance::ids::{OrgRoleId, OrganizationId};
+use governance::ids::{MemberId, OrgRoleId, OrganizationId};
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder};
 use uuid::Uuid;
@@ -20,11 +20,22 @@ pub struct ScimConnection {
     pub role: OrgRoleId,
     pub secret_hash: String,
     pub last_used_at: Option<Timestamp>,
+    /// The owner who created the token, if that was recorded.
+    pub made_by: Option<MemberId>,
 }
 
 impl From<Model> for ScimConnection {
-    fn from(Model { id, organization_id, issuer, role_id, secret_hash, last_used_at }: Model) -> Self {
-        Self { id, organization: organization_id.into(), issuer, role: role_id.into(), secret_hash, last_used_at }
+    fn from(Model { id, organization_id, issuer, role_id, secret_hash, last_used_at, made_by }: Model) -> Self {
+        let made_by = made_by.map(MemberId);
+        Self {
+            id,
+            organization: organization_id.into(),
+            issuer,
+            role: role_id.into(),
+            secret_hash,
+            last_used_at,
+            made_by,
+        }
     }
 }
 
@@ -53,9 +64,12 @@ pub(super) async fn list(tx: &Tx, filter: Expr) -> Result<Vec<ScimConnection>, E
 
 /// Inserts a connection, or replaces its token and org role.
 pub async fn save(tx: &Tx, connection: ScimConnection) -> Result<(), Error> {
-    let ScimConnection { id, organization, issuer, role, secret_hash, last_used_at } = connection;
-    let row = Model { id, organization_id: organization.0, issuer, role_id: role.0, secret_hash, last_used_at };
-    let replace = OnConflict::column(C::Id).update_columns([C::RoleId, C::SecretHash, C::LastUsedAt]).to_owned();
+    let ScimConnection { id, organization, issuer, role, secret_hash, last_used_at, made_by } = connection;
+    let made_by = made_by.map(|id| id.0);
+    let row =
+        Model { id, organization_id: organization.0, issuer, role_id: role.0, secret_hash, last_used_at, made_by };
+    let replace =
+        OnConflict::column(C::Id).update_columns([C::RoleId, C::SecretHash, C::LastUsedAt, C::MadeBy]).to_owned();
     Entity::insert(row.into_active_model()).on_conflict(replace).exec_without_returning(&**tx).await?;
     Ok(())
 }

@@ -4,7 +4,7 @@ use crate::Error;
 use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::entities::{clusters, environments, member_roles, members, org_roles, projects, team_members, teams};
-use crate::store::identity::service_accounts;
+use crate::store::identity::{makers, service_accounts};
 use crate::store::organization::resources::{cluster_from_row, environment_from_row, project_from_row, records_rename};
 use crate::store::organization::{actions, delegations, resource_access};
 use crate::store::policies::{self, schedules};
@@ -59,6 +59,7 @@ pub(super) async fn load_roster(tx: &Tx, organization: OrganizationId) -> Result
     let delegations = delegations::list_unended(tx, organization).await?.into_iter().filter(|unended| unended.started);
     let delegations = delegations.map(|unended| unended.delegation);
     let roster = Roster::new(people, all_teams, all_roles).with_pipelines(accounts, names).with_duplicates(duplicates);
+    let roster = roster.with_unconfirmed(makers::load_unconfirmed(tx, organization).await?);
     let roster = roster.with_co_requesters(co_requesters::load_all(tx, organization).await?);
     Ok(roster.with_access(resource_access::load_all(tx, organization).await?).with_delegations(delegations))
 }

@@ -5,11 +5,12 @@ use sea_orm_migration::prelude::*;
 use sea_orm_migration::schema::*;
 use sea_orm_migration::sea_orm::DatabaseBackend;
 
-const NEW_COLUMNS: [(&str, &str); 5] = [
+const NEW_COLUMNS: [(&str, &str); 6] = [
     ("tokens", "secret_id"),
     ("tokens", "previous_secret_id"),
     ("requests", "secret_id"),
     ("invitations", "made_by"),
+    ("invitations", "first_made_by"),
     ("scim_connections", "made_by"),
 ];
 
@@ -23,6 +24,7 @@ impl MigrationTrait for Migration {
             uuid("id").primary_key().to_owned(),
             uuid("organization_id"),
             uuid("made_by"),
+            uuid("first_made_by"),
             uuid_null("token_id"),
             boolean("is_confirmed"),
             boolean("awaits_provider"),

@@ -85,7 +85,7 @@ impl Session {
             return Err(Refusal::MayNot(Permission::BreakGlassReview));
         }
         if let Some(link) = roster.find_link(by, self.holder) {
-            return Err(roster.refuse_as_one_person(link));
+            return Err(Refusal::SamePerson(roster.describe_one_person(link)));
         }
         if reviewed {
             return Err(Refusal::AlreadyReviewed);

@@ -26,8 +26,8 @@ impl Request {
         if !roster.has_permission(by, Permission::RequestsManage) {
             return Err(Refusal::MayNot(Permission::RequestsManage));
         }
-        let maker = roster.unconfirmed_secret(self.secret).map(|secret| secret.maker);
-        let mut requesters = self.barred_requesters(roster).iter().chain(maker);
+        let makers = roster.unconfirmed_secret(self.secret).into_iter().flat_map(|secret| secret.makers());
+        let mut requesters = self.barred_requesters(roster).iter().chain(makers);
         let is_requester = requesters.any(|member| roster.is_one_person(member, by));
         let needed_others = self.reviews.iter().any(|review| review.by != by);
         if is_requester && needed_others { Err(Refusal::NotEligible) } else { Ok(()) }

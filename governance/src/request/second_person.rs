@@ -13,7 +13,8 @@ use std::collections::BTreeSet;
 impl Request {
     /// Refuses a review by someone who counts as a requester, or as an earlier reviewer.
     pub(crate) fn check_second_person(&self, reviewer: Approval, roster: &Roster) -> Result<(), Refusal> {
-        self.find_link(reviewer, roster).map_or(Ok(()), |link| Err(roster.refuse_as_one_person(link)))
+        self.find_link(reviewer, roster)
+            .map_or(Ok(()), |link| Err(Refusal::SamePerson(roster.describe_one_person(link))))
     }
 
     fn find_link(&self, reviewer: Approval, roster: &Roster) -> Option<Unconfirmed> {
@@ -27,13 +28,15 @@ impl Request {
     }
 
     pub(super) fn find_link_to_requester(&self, reviewer: Approval, roster: &Roster) -> Option<Unconfirmed> {
-        if self.reviewing_policies().all(|policy| policy.template.requester_can_approve) {
+        // A policy can allow self-approval, but only under the requester's own account, where the log calls it that.
+        let requesters = self.barred_requesters(roster);
+        if requesters.iter().any(|requester| requester == reviewer.by) {
             return None;
         }
         let is_maker =
-            |secret: &Unconfirmed| [reviewer.by, reviewer.of].iter().any(|id| roster.is_one_person(*id, secret.maker));
+            |secret: &Unconfirmed| [reviewer.by, reviewer.of].iter().any(|id| roster.can_be_maker(*id, *secret));
         let secret = roster.unconfirmed_secret(self.secret).filter(is_maker);
-        secret.or_else(|| find_link_to_any(reviewer, self.barred_requesters(roster).iter(), roster))
+        secret.or_else(|| find_link_to_any(reviewer, requesters.iter(), roster))
     }
 
     /// Returns what someone must confirm before the viewer can approve the pending request, or before anyone can complete

@@ -253,7 +253,7 @@ fn invalid_delegation_gets_field_errors() {
     let day = |text: &str| text.parse().unwrap();
     let mut gone = org_facts([]);
     deactivate(&mut gone, DI);
-    let others = [delegation(CY, EL), delegation(EL, ANA)];
+    let others = [delegation(CY, EL)];
     let check = |change: fn(&mut Delegation)| {
         let mut new = delegation(ANA, BO);
         change(&mut new);
@@ -261,11 +261,12 @@ fn invalid_delegation_gets_field_errors() {
     };
     assert_eq!(check(|_| {}), Ok(()));
     type Case = (fn(&mut Delegation), &'static str, &'static str);
-    let cases: [Case; 8] = [
+    let cases: [Case; 9] = [
         (|it| it.to = ANA, "delegate", "must be someone else"),
         (|it| it.to = DI, "delegate", "Di is deactivated. Choose someone else"),
         (|it| it.to = CY, "delegate", "Cy is away until 9 January 2026. Choose someone else, or other days"),
-        (|it| it.from = EL, "firstDay", "Ana already approves for you until 9 January 2026. End that delegation first"),
+        (|it| it.from = CY, "firstDay", "El already approves for you until 9 January 2026. End that delegation first"),
+        (|it| it.from = EL, "firstDay", "El approves for Cy until 9 January 2026. That delegation must end first"),
         (|it| it.first = "2026-01-06".parse().unwrap(), "firstDay", "must be today, 2026-01-07, or later"),
         (|it| it.last = "2026-01-06".parse().unwrap(), "lastDay", "must be the first day or later"),
         (|it| it.last = "2026-04-07".parse().unwrap(), "lastDay", "must be at most 89 days after the first day"),

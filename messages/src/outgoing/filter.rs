@@ -138,10 +138,10 @@ mod tests {
         };
         assert_matched(&["*"], K::ALL);
         assert_matched(&["request.approved"], &[K::RequestApproved]);
-        assert_matched(&["token.*"], &[K::TokenIssued, K::TokenRotated, K::TokenRevoked]);
+        assert_matched(&["token.*"], &[K::TokenIssued, K::TokenRotated, K::TokenConfirmed, K::TokenRevoked]);
         assert_matched(
             &["org_role.deleted", "token.*"],
-            &[K::OrgRoleDeleted, K::TokenIssued, K::TokenRotated, K::TokenRevoked],
+            &[K::OrgRoleDeleted, K::TokenIssued, K::TokenRotated, K::TokenConfirmed, K::TokenRevoked],
         );
         assert_eq!(EventFilter::all(), filter(&["*"]));
     }

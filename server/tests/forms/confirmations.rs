@@ -11,6 +11,7 @@ use super::steps::{OpenedRequest, open_request};
 use crate::driver::{Page, Rest};
 use crate::pipelines::start_mock_issuer;
 use crate::single_sign_on::provider::Provider;
+use crate::site::{PASSWORD, secret};
 
 /// Protects production, and lets Bo approve the organization's first request. Returns Bo's browser.
 async fn finish_setup(acme: &Installation) -> Page {
@@ -197,4 +198,36 @@ async fn people_from_a_provider_need_a_confirmation_only_if_it_has_no_email_doma
         }
         assert_eq!(unconfirmed(&owner).await.is_empty(), !domains.is_empty());
     }
+}
+
+#[tokio::test]
+async fn what_an_unconfirmed_admin_made_counts_as_both_after_their_confirmation() {
+    let acme = acme().await;
+    let bo = finish_setup(&acme).await.rest();
+    let kim = acme.join_as("Kim", &["admin"], &[]).await;
+    let invited = kim.rest().post("/invitations", json!({ "email": "lee@acme.example", "orgRoles": ["member"] })).await;
+    bo.post("/confirmations", json!({ "ids": [unconfirmed(&bo).await[0]["id"]] })).await;
+
+    let lee = acme.visitor();
+    let acceptance = format!("/invitations/{}/acceptance", secret(invited["url"].as_str().unwrap()));
+    lee.rest().post(&acceptance, json!({ "name": "Lee", "password": PASSWORD })).await;
+    for (requester, expected) in [(&acme.rest, "same-person"), (&kim.rest(), "same-person"), (&bo, "approved")] {
+        assert_eq!(approve(&lee, &open_request(requester, deployment()).await).await, expected);
+    }
+}
+
+#[tokio::test]
+async fn self_approval_is_possible_only_under_the_requesters_own_account() {
+    let acme = acme().await;
+    finish_setup(&acme).await;
+    acme.create("/environments", json!({ "project": "api", "name": "prod-eu" })).await;
+    acme.bind(
+        merged(one_approval(), json!({ "name": "Own", "requesterCanApprove": true })),
+        json!({ "environment": "api/prod-eu" }),
+    )
+    .await;
+    let target = json!({ "target": { "project": "api", "environment": "prod-eu" } });
+    let request = open_request(&acme.rest, merged(deployment(), target)).await;
+    assert_eq!(approve(&acme.join("Kim").await, &request).await, "same-person");
+    assert_eq!(approve(&acme.owner().await, &request).await, "approved");
 }

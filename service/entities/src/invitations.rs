@@ -21,6 +21,7 @@ pub struct Model {
     pub mailed_hash: Option<String>,
     /// The member whom the account counts as. `invited_by` if it's empty.
     pub made_by: Option<Uuid>,
+    pub first_made_by: Option<Uuid>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -10,6 +10,8 @@ pub struct Model {
     pub id: Uuid,
     pub organization_id: Uuid,
     pub made_by: Uuid,
+    /// Whom that member counted as then.
+    pub first_made_by: Uuid,
     /// The token of a secret.
     pub token_id: Option<Uuid>,
     pub is_confirmed: bool,

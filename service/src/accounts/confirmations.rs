@@ -12,7 +12,7 @@ use governance::event::{Actor, EventDetail};
 use governance::ids::{MemberId, OrganizationId};
 use governance::organization::people::Unconfirmed;
 use governance::wire::unconfirmed::UnconfirmedView;
-use governance::{Permission, Request, Roster};
+use governance::{Permission, Refusal, Request, Roster};
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use uuid::Uuid;
@@ -28,7 +28,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<UnconfirmedVie
 
     // Finding the confirmers reads every approver, and their list depends only on the maker.
     let mut by_maker = BTreeMap::new();
-    let view = |(unconfirmed, name): (Unconfirmed, String)| match by_maker.entry(unconfirmed.maker) {
+    let view = |(unconfirmed, name): (Unconfirmed, String)| match by_maker.entry(unconfirmed.makers()) {
         Entry::Vacant(entry) => entry.insert(UnconfirmedView::new(unconfirmed, name, caller.member, &roster)).clone(),
         Entry::Occupied(entry) => UnconfirmedView { id: unconfirmed.id, name, ..entry.get().clone() },
     };
@@ -49,7 +49,9 @@ pub async fn confirm(system: &System, caller: &Caller, ids: &[Uuid]) -> Result<(
     let roster = facts::roster(&tx, caller.organization).await?;
     let chosen = BTreeMap::from_iter(ids.iter().filter_map(|id| Some((*id, roster.unconfirmed(*id)?))));
     for unconfirmed in chosen.into_values() {
-        roster.check_can_confirm(caller.member, unconfirmed)?;
+        if !roster.can_confirm(caller.member, unconfirmed) {
+            return Err(Refusal::SamePerson(roster.describe_one_person(unconfirmed)).into());
+        }
         record(&tx, system, caller.organization, caller.actor(), unconfirmed, &roster).await?;
     }
     tx.commit().await

@@ -76,6 +76,7 @@ pub(super) async fn insert(
     let roster = facts::roster(tx, caller.organization).await?;
     let mut invitation = build_invitation(id, system, caller, body, &roster, pending)?;
     invitation.made_by = Some(makers::for_caller(tx, caller).await?);
+    invitation.first_made_by = Some(makers::first_for_caller(tx, caller).await?);
     let person = duplicates::identify_address(&invitation.email);
     if let Some(member) = duplicates::find(tx, caller.organization, &roster, person).await?.first() {
         let message = if member.active {
@@ -172,6 +173,7 @@ fn build_invitation(
         teams: teams.into_iter().collect(),
         invited_by: Some(caller.member),
         made_by: None,
+        first_made_by: None,
         created_at: now,
         expires_at: now + INVITATION_TTL,
     };
@@ -307,7 +309,8 @@ async fn record_inviter(tx: &Tx, invitation: &Invitation, member: MemberId) -> R
     let Some((inviter, maker)) = invitation.invited_by.zip(invitation.made_by) else { return Ok(()) };
     let is_from_setup = !first_approval::existed_at(tx, invitation.organization, invitation.created_at).await?;
     if !is_from_setup {
-        let account = Unconfirmed { id: member.0, maker, awaits_provider: false };
+        let first_maker = invitation.first_made_by.unwrap_or(maker);
+        let account = Unconfirmed { id: member.0, maker, first_maker, awaits_provider: false };
         makers::save_account(tx, invitation.organization, account).await?;
     }
 
@@ -366,6 +369,7 @@ pub(super) async fn invite_first_owner(
         teams: Vec::new(),
         invited_by: None,
         made_by: None,
+        first_made_by: None,
         created_at: now,
         expires_at: now + INVITATION_TTL,
     };

@@ -5,7 +5,6 @@
 
 use super::{Permission, Roster, summarize_names};
 use crate::ids::{MemberId, SecretId};
-use crate::refusal::Refusal;
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
@@ -15,8 +14,16 @@ pub struct Unconfirmed {
     /// A [`MemberId`] or a [`SecretId`].
     pub id: Uuid,
     pub maker: MemberId,
+    /// Whom the maker counted as at that time. A later confirmation of the maker says nothing about who made this.
+    pub first_maker: MemberId,
     /// Whether the account's first login at its provider will confirm it, so that no one needs to be asked.
     pub awaits_provider: bool,
+}
+
+impl Unconfirmed {
+    pub const fn makers(self) -> [MemberId; 2] {
+        [self.maker, self.first_maker]
+    }
 }
 
 impl Roster {
@@ -46,7 +53,7 @@ impl Roster {
         while let Some(id) = next.pop() {
             if found.insert(id) {
                 next.extend(self.duplicate_of(id));
-                next.extend(self.unconfirmed(id.0).map(|one| one.maker));
+                next.extend(self.unconfirmed(id.0).into_iter().flat_map(Unconfirmed::makers));
             }
         }
         found
@@ -68,15 +75,15 @@ impl Roster {
         separate.filter_map(|id| self.unconfirmed(id.0)).min_by_key(|link| link.id != one.0)
     }
 
+    pub(crate) fn can_be_maker(&self, member: MemberId, unconfirmed: Unconfirmed) -> bool {
+        unconfirmed.makers().into_iter().any(|maker| self.is_one_person(member, maker))
+    }
+
     /// Whether the member is an approver who can't be the maker.
     pub fn can_confirm(&self, member: MemberId, unconfirmed: Unconfirmed) -> bool {
         self.has_permission(member, Permission::RequestsReview)
             && self.duplicate_of(member).is_none()
-            && !self.is_one_person(member, unconfirmed.maker)
-    }
-
-    pub fn check_can_confirm(&self, member: MemberId, unconfirmed: Unconfirmed) -> Result<(), Refusal> {
-        if self.can_confirm(member, unconfirmed) { Ok(()) } else { Err(self.refuse_as_one_person(unconfirmed)) }
+            && !self.can_be_maker(member, unconfirmed)
     }
 
     /// Returns "Bo counts as Ana until someone else confirms the account."
@@ -98,7 +105,8 @@ impl Roster {
         t!(people.confirmers, names = summarize_names(names.iter().copied(), names.len() as u64))
     }
 
-    pub(crate) fn refuse_as_one_person(&self, link: Unconfirmed) -> Refusal {
-        Refusal::SamePerson(format!("{} {}", self.describe_unconfirmed(link), self.describe_confirmers(link)))
+    /// Returns why two members count as one person, and who can confirm.
+    pub fn describe_one_person(&self, link: Unconfirmed) -> String {
+        format!("{} {}", self.describe_unconfirmed(link), self.describe_confirmers(link))
     }
 }

@@ -151,7 +151,7 @@ fn validate_rules(
             errors.add(format!("{path}.{field}"), t!(single_sign_on.already_has_rule));
         }
         let stored = before.joining.iter().find(|rule| rule.issuer == issuer && rule.people == people);
-        let author = stored.map_or(Some(author), |rule| rule.author);
+        let author = stored.filter(|rule| rule.role == role).map_or(Some(author), |rule| rule.author);
         rules.joining.push(JoiningRule { issuer, people, role, author });
     }
     for (index, rule_input) in body.groups.iter().enumerate() {

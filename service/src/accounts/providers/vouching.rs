@@ -30,7 +30,8 @@ impl MemberSync<'_> {
         if !first_approval::exists(self.tx, self.organization).await? {
             return Ok(());
         }
-        let account = Unconfirmed { id: member.0, maker, awaits_provider: self.provider.vouches_for(email) };
+        let account =
+            Unconfirmed { id: member.0, maker, first_maker: maker, awaits_provider: self.provider.vouches_for(email) };
         makers::save_account(self.tx, self.organization, account).await
     }
 

@@ -3,11 +3,13 @@
 use super::{C, rows, select_for_organization};
 use crate::Error;
 use crate::store::Tx;
+use crate::store::entities::makers;
 use crate::store::entities::requests;
 use governance::Timestamp;
 use governance::break_glass::OwedReview;
 use governance::ids::{BreakGlassSessionId, MemberId, OrganizationId, RequestId};
 use governance::request::StateName;
+use sea_orm::JoinType;
 use sea_orm::{ColumnTrait, Condition, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use std::collections::BTreeMap;
 use uuid::Uuid;
@@ -79,22 +81,29 @@ pub async fn bypassed_requests(
     Ok(ids.into_iter().map(RequestId).collect())
 }
 
-/// Returns the requesters of each session's bypassed requests, and the owners of their API tokens.
+/// Returns the requesters of each session's bypassed requests, the owners of their API tokens, and the
+/// makers of unconfirmed secrets.
 pub async fn bypassed_requesters(
     tx: &Tx,
     ids: impl IntoIterator<Item = BreakGlassSessionId>,
 ) -> Result<BTreeMap<BreakGlassSessionId, Vec<MemberId>>, Error> {
-    let rows: Vec<(Uuid, Uuid, Option<Uuid>)> = requests::Entity::find()
+    let secret = requests::Entity::belongs_to(makers::Entity).from(requests::Column::SecretId).to(makers::Column::Id);
+    let secret = secret.on_condition(|_, _| makers::Column::IsConfirmed.eq(false).into());
+    type Row = (Uuid, Uuid, Option<Uuid>, Option<Uuid>, Option<Uuid>);
+    let rows: Vec<Row> = requests::Entity::find()
         .select_only()
         .columns([requests::Column::SessionId, requests::Column::RequesterId, requests::Column::OpenedById])
+        .columns([makers::Column::MadeBy, makers::Column::FirstMadeBy])
+        .join(JoinType::LeftJoin, secret.into())
         .distinct()
         .filter(requests::Column::SessionId.is_in(ids.into_iter().map(|id| id.0)))
         .into_tuple()
         .all(&**tx)
         .await?;
     let mut all: BTreeMap<_, Vec<MemberId>> = BTreeMap::new();
-    for (session, requester, owner) in rows {
-        all.entry(BreakGlassSessionId(session)).or_default().extend([requester].into_iter().chain(owner).map(MemberId));
+    for (session, requester, owner, maker, first_maker) in rows {
+        let involved = [Some(requester), owner, maker, first_maker].into_iter().flatten();
+        all.entry(BreakGlassSessionId(session)).or_default().extend(involved.map(MemberId));
     }
     Ok(all)
 }

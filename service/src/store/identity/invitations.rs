@@ -22,6 +22,8 @@ pub struct Invitation {
     pub invited_by: Option<MemberId>,
     /// The member whom the account counts as. Differs from `invited_by` if that is a service account.
     pub made_by: Option<MemberId>,
+    /// Whom that member counted as then.
+    pub first_made_by: Option<MemberId>,
     pub created_at: Timestamp,
     pub expires_at: Timestamp,
 }
@@ -35,6 +37,7 @@ fn from_row(row: invitations::Model) -> Result<Invitation, Error> {
         teams: json::deserialize(&row.team_ids)?,
         invited_by: row.invited_by.map(MemberId),
         made_by: row.made_by.or(row.invited_by).map(MemberId),
+        first_made_by: row.first_made_by.map(MemberId),
         created_at: row.created_at,
         expires_at: row.expires_at,
     })
@@ -50,6 +53,7 @@ pub async fn insert(tx: &Tx, invitation: &Invitation, hash: &str) -> Result<(), 
         secret_hash: Set(hash.to_owned()),
         invited_by: Set(invitation.invited_by.map(|id| id.0)),
         made_by: Set(invitation.made_by.map(|id| id.0)),
+        first_made_by: Set(invitation.first_made_by.map(|id| id.0)),
         created_at: Set(invitation.created_at),
         expires_at: Set(invitation.expires_at),
         accepted_at: Set(None),

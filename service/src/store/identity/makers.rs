@@ -17,6 +17,15 @@ pub(crate) async fn for_caller(tx: &Tx, caller: &Caller) -> Result<MemberId, Err
     Ok(find(tx, secret.0).await?.made_by.into())
 }
 
+/// Returns whom that member counts as, or counted as when they made the secret.
+pub(crate) async fn first_for_caller(tx: &Tx, caller: &Caller) -> Result<MemberId, Error> {
+    if let Some(secret) = caller.token.as_ref().and_then(|token| token.secret) {
+        return Ok(find(tx, secret.0).await?.first_made_by.into());
+    }
+    let own = Entity::find_by_id(caller.member.0).filter(C::IsConfirmed.eq(false)).one(&**tx).await?;
+    Ok(own.map_or(caller.member, |own| own.first_made_by.into()))
+}
+
 /// Returns the token that has or had this secret.
 pub(crate) async fn token_with_secret(tx: &Tx, secret: Uuid) -> Result<Option<TokenId>, Error> {
     Ok(find(tx, secret).await?.token_id.map(TokenId))
@@ -31,6 +40,7 @@ pub(crate) async fn save_account(tx: &Tx, organization: OrganizationId, account:
         id: account.id,
         organization_id: organization.0,
         made_by: account.maker.0,
+        first_made_by: account.first_maker.0,
         token_id: None,
         is_confirmed: false,
         awaits_provider: account.awaits_provider,
@@ -44,6 +54,7 @@ pub(crate) async fn save_secret(tx: &Tx, caller: &Caller, token: TokenId, secret
         id: secret.0,
         organization_id: caller.organization.0,
         made_by: for_caller(tx, caller).await?.0,
+        first_made_by: first_for_caller(tx, caller).await?.0,
         token_id: Some(token.0),
         is_confirmed: !first_approval::exists(tx, caller.organization).await?,
         awaits_provider: false,
@@ -52,7 +63,9 @@ pub(crate) async fn save_secret(tx: &Tx, caller: &Caller, token: TokenId, secret
 }
 
 async fn save(tx: &Tx, row: Model) -> Result<(), Error> {
-    let replace = OnConflict::column(C::Id).update_columns([C::MadeBy, C::IsConfirmed, C::AwaitsProvider]).to_owned();
+    let replace = OnConflict::column(C::Id)
+        .update_columns([C::MadeBy, C::FirstMadeBy, C::IsConfirmed, C::AwaitsProvider])
+        .to_owned();
     Entity::insert(row.into_active_model()).on_conflict(replace).exec_without_returning(&**tx).await?;
     Ok(())
 }
@@ -67,7 +80,11 @@ pub(in crate::store) async fn load_unconfirmed(
     organization: OrganizationId,
 ) -> Result<Vec<Unconfirmed>, Error> {
     let query = Entity::find().filter(C::OrganizationId.eq(organization.0)).filter(C::IsConfirmed.eq(false));
-    let from_row =
-        |row: Model| Unconfirmed { id: row.id, maker: row.made_by.into(), awaits_provider: row.awaits_provider };
+    let from_row = |row: Model| Unconfirmed {
+        id: row.id,
+        maker: row.made_by.into(),
+        first_maker: row.first_made_by.into(),
+        awaits_provider: row.awaits_provider,
+    };
     Ok(query.all(&**tx).await?.into_iter().map(from_row).collect())
 }

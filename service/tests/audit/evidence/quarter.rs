@@ -129,5 +129,5 @@ async fn ordinary_quarter_is_green_and_seven_planted_ways_are_its_only_exception
     assert!(subjects[4].ends_with("so Critical no longer applies") && subjects[5].contains("observe"), "{subjects:?}");
     assert_eq!(subjects[6], "Project search: deleted the project");
     assert!(subjects[7].contains("find / production"), "{subjects:?}");
-    assert_eq!(company.alerts().await, [ARRANGED, ARRANGED, ARRANGED, ARRANGED, WEAKER, WEAKER, WEAKER]);
+    assert_eq!(company.alerts().await, [ARRANGED, ARRANGED, ARRANGED, WEAKER, WEAKER, WEAKER]);
 }

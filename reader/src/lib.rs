@@ -31,7 +31,7 @@ mod word_diff;
 pub use changes::{
     ChangeAction, FieldChange, FieldValue, HELM_COMMENT, LineKind, ObjectChange, PageSummary, PayloadChanges,
     PayloadLine, PlanSign, SECRET_MASK, SYNC_COMMENT, Section, can_hold_data, command_for_chat, find_secrets,
-    find_secrets_as, has_secrets, hide_command_secrets, is_empty_payload, is_empty_plan, read_changes,
+    find_secrets_as, has_secrets, hide_command_secrets, is_empty_payload, is_empty_plan, is_secret_name, read_changes,
     read_changes_since_base, secrets_in_line, without_version,
 };
 pub use compare::{DiffLine, Row, Rows, TextComparison, compare};

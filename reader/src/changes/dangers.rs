@@ -86,6 +86,27 @@ impl<'k> ObjectKind<'k> {
     }
 }
 
+/// Returns the dangers that a field of an existing object can have, if a plan doesn't show its new value.
+pub(super) fn unseen_dangers(kind: ObjectKind<'_>, key: Key<'_>, old: Option<&Node<'_>>) -> Dangers {
+    let mut dangers = Dangers::NONE;
+    for rule in known::at_key(kind.name, key).filter(|rule| rule.can_hold(old)) {
+        dangers |= rule.effect.dangers();
+    }
+
+    // The value can be a whole block.
+    if old.is_none_or(|old| old.text().is_none() || old.is_unseen()) {
+        known::in_block(kind.name, key.normalized).for_each(|rule| dangers |= rule.effect.dangers());
+    }
+    for item in old.into_iter().flat_map(Node::items).filter(|item| item.is_map()) {
+        dangers |= unseen_dangers(kind, key, Some(item));
+    }
+    for (written, child) in old.into_iter().flat_map(Node::entries) {
+        let inner = Key { written, normalized: &normalize_key(written), parent: key.normalized };
+        dangers |= unseen_dangers(kind, inner, Some(child));
+    }
+    dangers
+}
+
 pub(super) fn without_exposure(dangers: Dangers) -> Dangers {
     dangers.iter().filter(|danger| *danger != Exposure).collect()
 }
@@ -123,6 +144,11 @@ pub(super) struct Scope {
 }
 
 impl Scope {
+    /// Returns the dangers that a new value has here.
+    pub const fn when_set(self) -> Dangers {
+        self.when_set
+    }
+
     pub fn below_key(mut self, kind: ObjectKind<'_>, key: Key<'_>) -> Self {
         for rule in known::at_key(kind.name, key).filter(|rule| rule.is_for_children || rule.effect == Effect::Input) {
             self.is_input |= rule.effect == Effect::Input;

@@ -156,6 +156,18 @@ impl Rule {
         })
     }
 
+    /// Whether some new value would make the rule hold. A rule for every key says nothing about this one.
+    pub fn can_hold(&self, old: Option<&Node<'_>>) -> bool {
+        let needs_old_value = |when: &When| matches!(when, When::WasOn | When::WasOff | When::TurnedOn | When::Was(_));
+        let removed = Values { old, ..Values::default() };
+        let turned_on = Node::scalar("true".into(), false, 0..0, 0);
+        self.key != "*"
+            && (old.is_some_and(Node::is_unseen)
+                || !self.when.iter().all(needs_old_value)
+                || self.holds(&removed)
+                || self.holds(&Values { new: Some(&turned_on), ..removed }))
+    }
+
     fn is_at(&self, key: Key<'_>) -> bool {
         let is_key = match self.key.strip_prefix('"') {
             Some(quoted) => quoted.strip_suffix('"') == Some(key.written),
@@ -213,6 +225,12 @@ pub(super) fn of_object(object: &str) -> impl Iterator<Item = Effect> {
 pub(super) fn at_key<'k>(object: &'k str, key: Key<'k>) -> impl Iterator<Item = &'static Rule> + 'k {
     let rules = TABLE.by_key.get(key.normalized).into_iter().flatten().chain(&TABLE.patterns);
     rules.filter(move |rule| rule.is_at(key) && rule.is_for(object))
+}
+
+/// Returns the rules for the fields of a block with this normalized key.
+pub(super) fn in_block<'k>(object: &'k str, key: &'k str) -> impl Iterator<Item = &'static Rule> + 'k {
+    let is_inside = move |rule: &&Rule| rule.parent.as_ref().is_some_and(|parent| matches_pattern(parent, key));
+    TABLE.by_key.values().flatten().chain(&TABLE.patterns).filter(is_inside).filter(move |rule| rule.is_for(object))
 }
 
 /// Whether a rule looks at the siblings of this object's fields.

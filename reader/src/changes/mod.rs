@@ -56,7 +56,7 @@ pub use label::LineKind;
 pub use model::{ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadChanges, PayloadLine, PlanSign, Section};
 pub use page::PageSummary;
 pub use recreation::{SYNC_COMMENT, can_hold_data};
-pub use secrets::{SECRET_MASK, secrets_in_line};
+pub use secrets::{SECRET_MASK, is_secret_name, secrets_in_line};
 pub(crate) use states::compare_states;
 
 const MAX_EDITED_BYTES: usize = 512 * 1024;

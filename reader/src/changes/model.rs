@@ -124,6 +124,8 @@ pub struct ObjectChange {
     pub is_imported: bool,
     /// Whether `name` is the start of an SQL statement.
     pub(super) is_statement: bool,
+    /// The keys whose new values a plan doesn't show, with the dangers that they can have.
+    pub(super) unseen: BTreeMap<String, Dangers>,
 }
 
 /// A value that is added, removed or changed.
@@ -204,6 +206,7 @@ impl ObjectChange {
             moved_from: None,
             is_imported: false,
             is_statement: false,
+            unseen: BTreeMap::new(),
         }
     }
 

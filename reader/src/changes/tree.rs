@@ -12,6 +12,9 @@ pub(super) const MAX_NODES: usize = 600_000;
 /// The placeholder for a value that a plan can't know yet.
 pub(super) const COMPUTED: &str = "(known after apply)";
 
+/// The start of what a plan prints for a value that it hides.
+pub(super) const SENSITIVE: &str = "(sensitive";
+
 #[derive(Clone, Debug)]
 pub(super) struct Node<'a> {
     pub value: Value<'a>,
@@ -105,6 +108,11 @@ impl<'a> Node<'a> {
 
     pub fn has_children(&self) -> bool {
         !self.items().is_empty() || !self.entries().is_empty()
+    }
+
+    /// Whether this is a plan's placeholder for a value that can be anything.
+    pub fn is_unseen(&self) -> bool {
+        self.text().is_some_and(|text| text == COMPUTED || text.starts_with(SENSITIVE))
     }
 
     /// Returns the items of a list, or nothing.

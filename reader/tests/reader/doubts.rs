@@ -69,3 +69,34 @@ fn new_migration_in_a_diff_has_the_doubt_of_its_statements() {
     let diff = "--- /dev/null\n+++ b/1.sql\n@@ -0,0 +1 @@\n+ALTER TABLE a MODIFY b INT NULL;\n";
     assert_eq!(possible(DIFF, None, diff), "destroy?");
 }
+
+#[test]
+fn unseen_value_of_a_field_with_a_rule_leaves_its_danger_possible() {
+    assert_all(
+        [
+            ("~ deletion_protection = true -> (known after apply)", "destroy?"),
+            ("~ deletion_protection = (sensitive value)", "destroy?"),
+            ("~ publicly_accessible = (sensitive value)", "exposure?"),
+            ("~ publicly_accessible = false -> (known after apply)", "exposure?"),
+            ("~ deletion_protection = false -> (known after apply)", ""),
+            ("~ engine_version_actual = \"16.1\" -> (known after apply)", ""),
+        ],
+        |line| possible(TEXT, None, &database_plan("~", line)),
+    );
+    assert_eq!(possible(TEXT, None, &database_plan("+", "+ publicly_accessible = (known after apply)")), "");
+
+    let change = r#"{"format_version": "1.2", "terraform_version": "1.11.4", "resource_changes": [{
+        "address": "aws_db_instance.a", "mode": "managed", "type": "aws_db_instance", "name": "a",
+        "change": {"actions": ["update"], "before": {"deletion_protection": true}, "after": {},
+            "after_unknown": {"deletion_protection": true}}}]}"#;
+    assert_eq!(possible(JSON, None, change), "destroy?");
+    assert!(serde_json::to_string(&summary(JSON, None, change)).unwrap().contains("new value of deletion_protection"));
+}
+
+fn database_plan(sign: &str, line: &str) -> String {
+    let (verb, add, change) = if sign == "+" { ("created", 1, 0) } else { ("updated in-place", 0, 1) };
+    let resource = format!(
+        "  # aws_db_instance.a will be {verb}\n  {sign} resource \"aws_db_instance\" \"a\" {{\n      {line}\n    }}\n"
+    );
+    format!("{resource}\nPlan: {add} to add, {change} to change, 0 to destroy.\n")
+}

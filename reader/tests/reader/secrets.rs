@@ -158,3 +158,20 @@ fn statements_flags_and_references_are_never_hidden() {
     ];
     assert_all(texts.map(|text| (text, text)), |text| masked(text, TEXT));
 }
+
+#[test]
+fn json_plan_hides_what_a_module_or_an_action_calls_sensitive() {
+    let plan = r#"{"format_version": "1.2", "terraform_version": "1.15.5",
+        "variables": {"code": {"value": "opal-7731"}, "region": {"value": "eu-west-1"}},
+        "resource_changes": [{"address": "module.a.terraform_data.a", "mode": "managed", "type": "terraform_data", "name": "a",
+            "change": {"actions": ["create"], "before": null, "after": {"input": "key=opal-7731"}, "after_sensitive": {"input": true}}}],
+        "action_invocations": [{"config_values": {"payload": "ruby-1204"}, "config_sensitive": {"payload": true}}],
+        "configuration": {"root_module": {"variables": {"code": {}, "region": {}}, "module_calls": {"a": {
+            "expressions": {"licence": {"references": ["var.code"]}, "pin": {"constant_value": "jade-5512"}},
+            "module": {"variables": {"licence": {"sensitive": true}, "pin": {"sensitive": true}}}}}}}}"#;
+    let shown = masked(plan, JSON);
+    assert!(
+        shown.contains("eu-west-1") && ["opal", "ruby", "jade"].iter().all(|secret| !shown.contains(secret)),
+        "{shown}"
+    );
+}

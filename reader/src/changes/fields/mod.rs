@@ -29,7 +29,7 @@ mod names;
 
 use std::collections::{BTreeMap, HashMap};
 
-use super::dangers::{FieldEffect, ObjectKind, Scope, field_effect, without_exposure};
+use super::dangers::{FieldEffect, ObjectKind, Scope, field_effect, unseen_dangers, without_exposure};
 use super::harmless::{self, is_secret_list, may_hold_secrets};
 use super::hooks::TRACKING_ID;
 use super::known::{Key, Values, normalize_key};
@@ -416,6 +416,10 @@ impl<'o> Comparison<'o> {
     ) -> Finding {
         self.judged += 1;
         let effect = self.judge(old, new, context);
+        if self.object.action == ChangeAction::Update && new.is_some_and(Node::is_unseen) && !context.scope.is_label {
+            let possible = unseen_dangers(self.subject.kind, context.as_key(), old) | context.scope.when_set();
+            *self.object.unseen.entry(context.written_key.to_owned()).or_default() |= possible;
+        }
         let text = new.and_then(Node::text);
         // Kubernetes gives a workload one replica if their number is removed.
         let is_unscaled = self.object.action == ChangeAction::Update

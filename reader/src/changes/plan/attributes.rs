@@ -8,7 +8,7 @@ use std::ops::Range;
 use super::super::super::language::quoted_string_end;
 use super::super::model::{PayloadChanges, PlanSign, short_name};
 use super::super::secrets::{mark_all, within};
-use super::super::tree::{Entry, MAX_DEPTH, MAX_NODES, Node, Value};
+use super::super::tree::{Entry, MAX_DEPTH, MAX_NODES, Node, SENSITIVE, Value};
 
 /// A line without its trailing whitespace.
 #[derive(Clone, Copy)]
@@ -70,6 +70,8 @@ struct OpenValue<'a> {
     /// The opening bracket.
     bracket: char,
     is_block: bool,
+    /// Whether the plan leaves out the content, because a part of it is sensitive.
+    is_hidden: bool,
     line: usize,
     /// The old and the new children.
     entries: [Vec<Entry<'a>>; 2],
@@ -121,6 +123,9 @@ pub(super) fn read_attributes<'a>(
         let forces = rest.strip_suffix(" # forces replacement");
         let rest = forces.unwrap_or(rest);
         let rest = rest.strip_suffix(" # whitespace changes").unwrap_or(rest).trim_end_matches(',');
+        if rest.starts_with("# At least one attribute in this block is") {
+            open.last_mut().into_iter().for_each(|block| block.is_hidden = true);
+        }
         if rest.is_empty() || rest.starts_with('#') {
             continue;
         }
@@ -134,7 +139,13 @@ pub(super) fn read_attributes<'a>(
                 is_closed = true;
                 break;
             };
-            let [old, new] = closed.take_trees();
+            let [old, new] = match closed.is_hidden && closed.sign == "~" {
+                true => {
+                    let hidden = Node::scalar(format!("{SENSITIVE} value)").into(), false, 0..0, closed.line);
+                    [hidden.clone(), hidden.salted("changed")]
+                }
+                false => closed.take_trees(),
+            };
             let new = rest.split_once(" -> ").map_or(new, |(_, value)| scalar(line, value));
             (closed.key, closed.sign, closed.is_block, [Some(old), Some(new)])
         } else {
@@ -216,7 +227,7 @@ fn scalar<'a>(line: Line<'a>, text: &'a str) -> Node<'a> {
         "[]" => Node::list(Vec::new(), line.number),
         "{}" => Node::map(Vec::new(), line.number),
         _ => {
-            let is_secret = text.starts_with("(sensitive");
+            let is_secret = text.starts_with(SENSITIVE);
             Node { is_secret, ..Node::scalar(unquote(text), text.starts_with('"'), line.span_of(text), line.number) }
         }
     }

@@ -110,15 +110,36 @@ fn fill_in<'a>(node: &mut Node<'a>, marks: &Node<'a>) {
     }
 }
 
+/// Returns the variables of a module that are sensitive, or that it gives to a sensitive variable of another module.
+/// Marks their defaults, and the constants that it gives.
+fn mark_sensitive_variables(module: &mut Node<'_>) -> HashSet<String> {
+    let declared = module.get("variables").map(Node::entries).unwrap_or_default().iter();
+    let sensitive = declared.filter(|(_, variable)| variable.text_of("sensitive") == Some("true"));
+    let mut names = HashSet::from_iter(sensitive.map(|(name, _)| name.to_string()));
+
+    if let Some(Node { value: Value::Map(calls), .. }) = module.get_mut("module_calls") {
+        for (_, call) in calls {
+            for name in call.get_mut("module").map(mark_sensitive_variables).unwrap_or_default() {
+                let Some(given) = call.get_mut("expressions").and_then(|all| all.get_mut(&name)) else { continue };
+                given.get_mut("constant_value").into_iter().for_each(secrets::mark_all);
+                // A reference to `var.db.password` comes with one to `var.db`.
+                let references = given.get("references").map(Node::items).unwrap_or_default().iter();
+                names.extend(references.filter_map(|one| one.text()?.strip_prefix("var.")).map(str::to_owned));
+            }
+        }
+    }
+
+    for name in &names {
+        let default = ["variables", name, "default"].iter().try_fold(&mut *module, |node, key| node.get_mut(key));
+        default.into_iter().for_each(secrets::mark_all);
+    }
+    names
+}
+
 /// Marks what the plan calls sensitive. A plan repeats such values without a mark, so copies are marked too.
 fn mark_secrets(plan: &mut Node<'_>) {
-    let declared = ["configuration", "root_module", "variables"].iter().try_fold(&*plan, |node, key| node.get(key));
-    let sensitive = declared
-        .map(Node::entries)
-        .unwrap_or_default()
-        .iter()
-        .filter(|(_, variable)| variable.text_of("sensitive") == Some("true"));
-    for name in sensitive.map(|(name, _)| name.to_string()).collect::<Vec<_>>() {
+    let root = plan.get_mut("configuration").and_then(|configuration| configuration.get_mut("root_module"));
+    for name in root.map(mark_sensitive_variables).unwrap_or_default() {
         plan.get_mut("variables")
             .and_then(|variables| variables.get_mut(&name))
             .into_iter()

@@ -43,6 +43,11 @@ fn add_resource(
         _ => Certainty::Known,
     };
     note_certainty(certainty, &object.name, kind.name(), None, changes);
+    for (key, possible) in std::mem::take(&mut object.unseen) {
+        if !possible.without(object.all_dangers()).is_empty() {
+            changes.add_doubt(t!(reader.unseen_value, field = short_name(&key), name = object.name), possible);
+        }
+    }
     changes.add_object(object);
 }
 

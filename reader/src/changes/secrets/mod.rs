@@ -13,7 +13,8 @@ use base64::engine::general_purpose::STANDARD;
 use super::tree::{Entry, Node, Value, position};
 use super::yaml;
 pub(super) use inline::{find_in_templates, find_inline};
-pub(super) use names::{can_be_secret, is_secret_name};
+pub(super) use names::can_be_secret;
+pub use names::is_secret_name;
 use names::{describes_secret, is_flag, is_placeholder};
 pub(super) use nested::within;
 
@@ -25,8 +26,12 @@ pub(super) const VALUE_KEYS: [&str; 5] = ["value", "Value", "ParameterValue", "d
 const NAME_KEYS: [&str; 5] = ["name", "Name", "key", "Key", "ParameterKey"];
 
 /// Keys of a JSON plan, each with the key of the tree that says which of its values are sensitive.
-const SENSITIVITY_MARKS: [(&str, &str); 3] =
-    [("before", "before_sensitive"), ("after", "after_sensitive"), ("values", "sensitive_values")];
+const SENSITIVITY_MARKS: [(&str, &str); 4] = [
+    ("before", "before_sensitive"),
+    ("after", "after_sensitive"),
+    ("values", "sensitive_values"),
+    ("config_values", "config_sensitive"),
+];
 
 pub(super) const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 

@@ -72,7 +72,7 @@ impl Scene {
     async fn new(has_oauth: bool) -> Self {
         let vendor = Arc::new(Mutex::new(Vendor { token_seconds: 3600, ..Vendor::default() }));
         let smtp = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let smtp_url = format!("smtp://me%40example.com:{SECRET}@{}", smtp.local_addr().unwrap());
+        let smtp_url = format!("smtp://me%40example.com:{SECRET}@{}?tls=none", smtp.local_addr().unwrap());
         let shared = vendor.clone();
         tokio::spawn(async move {
             while let Ok((stream, _)) = smtp.accept().await {

@@ -1,6 +1,7 @@
 //! The SMTP client. Opens one connection per email, to distinguish a refused connection from a rejected email.
 
 use std::error::Error as _;
+use std::net::IpAddr;
 use std::time::Duration;
 
 use lettre::address::Envelope;
@@ -40,7 +41,7 @@ pub struct SmtpRelay {
 }
 
 impl SmtpRelay {
-    /// Parses `smtps://` (implicit TLS) or `smtp://` (STARTTLS with `?tls=required` or `?tls=opportunistic`).
+    /// Parses `smtps://` (implicit TLS) or `smtp://` (STARTTLS, unless `?tls=` says otherwise).
     /// `password` overrides the password in the URL, and a path (`/NAME`) overrides `greeting`. Errors never include
     /// the URL, which can contain a password.
     pub fn from_url(url: &str, password: Option<&SecretString>, greeting: ClientId) -> Result<Self, String> {
@@ -52,9 +53,12 @@ impl SmtpRelay {
         }
         let parameters = || TlsParameters::new(host.clone()).map_err(|error| describe_error(&error));
         let tls_mode = url.query_pairs().find(|(name, _)| name == "tls").map(|(_, value)| value.into_owned());
+        let is_loopback = host == "localhost" || host.parse().is_ok_and(|address: IpAddr| address.is_loopback());
         let (tls, port) = match (url.scheme(), tls_mode.as_deref()) {
             ("smtps", _) => (Tls::Wrapper(parameters()?), SUBMISSIONS_PORT),
-            ("smtp", None) => (Tls::None, SMTP_PORT),
+            ("smtp", None) if is_loopback && url.username().is_empty() => (Tls::None, SMTP_PORT),
+            ("smtp", None) => (Tls::Required(parameters()?), SMTP_PORT),
+            ("smtp", Some("none")) => (Tls::None, SMTP_PORT),
             ("smtp", Some("required")) => (Tls::Required(parameters()?), SUBMISSION_PORT),
             ("smtp", Some("opportunistic")) => (Tls::Opportunistic(parameters()?), SUBMISSION_PORT),
             ("smtp", Some(_)) => return Err(t!(settings.mail_url_tls).to_owned()),
@@ -205,6 +209,27 @@ fn describe_error(error: &Error) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[tokio::test]
+    async fn password_is_not_sent_to_a_server_without_tls() {
+        use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("smtp://me:opal-7731@{}", listener.local_addr().unwrap());
+        let server = async {
+            let (reader, mut writer) = listener.accept().await.unwrap().0.into_split();
+            let (mut lines, mut received) = (BufReader::new(reader).lines(), String::new());
+            writer.write_all(b"220 mail\r\n").await.unwrap();
+            while let Ok(Some(line)) = lines.next_line().await {
+                received += &line;
+                let _ = writer.write_all(b"250-mail\r\n250 AUTH PLAIN\r\n").await;
+            }
+            received
+        };
+        let relay = SmtpRelay::from_url(&url, None, ClientId::default()).unwrap();
+        let (received, is_refused) = tokio::join!(server, async { relay.log_in().await.is_err() });
+        assert!(is_refused && received.starts_with("EHLO") && !received.contains("AUTH"), "{received}");
+    }
 
     #[tokio::test]
     async fn wait_for_the_greeting_ends() {

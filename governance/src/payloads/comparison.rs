@@ -115,13 +115,12 @@ impl Comparison {
         }
     }
 
-    /// Whether the recipient could see as much on the page of `base`. Even "unchanged" would confirm a guessed secret.
+    /// Whether the recipient can see the comparison, with its secrets hidden. Even "unchanged" would confirm a guessed
+    /// secret, so a restricted base is only for those who can reveal them.
     pub fn is_visible_to(&self, recipient: Recipient, request: &Request, base: &Request, roster: &Roster) -> bool {
-        let can_reveal_secrets = match recipient.0 {
-            Some(member) => base.can_reveal_secrets(member, roster),
-            None => !roster.is_restricted(&base.access_scope()),
-        };
-        recipient.can_read(base, request, roster) && (can_reveal_secrets || !self.base.has_secrets)
+        let can_compare_secrets = !roster.is_restricted(&base.access_scope())
+            || recipient.0.is_some_and(|member| base.can_reveal_secrets(member, roster));
+        recipient.can_read(base, request, roster) && (can_compare_secrets || !self.base.has_secrets)
     }
 
     /// Whether unchanged dangers are only counted. Without another person's approval of the base, no one has seen them.

@@ -91,8 +91,7 @@ impl Request {
             Approval::available_to(member, pool.roster())
                 .any(|approval| pool.eligibility(&matched.policy, approval).is_eligible())
         };
-        !roster.is_restricted(&self.access_scope())
-            || self.is_requested_by(member)
+        self.is_requested_by(member)
             || roster.has_permission(member, Permission::RequestsManage)
             || self.enforced().any(is_approver)
     }

@@ -7,16 +7,12 @@ use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 
-/// Everyone can, unless a target is restricted. Then only those who can submit the draft can.
+/// Only those who can submit the draft can.
 #[operation]
 pub async fn can_reveal_draft_secrets(system: &System, caller: &Caller, id: RequestId) -> Result<bool, Error> {
     let tx = begin_read(system, caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     drop(tx);
-    if !facts.roster.has_restrictions() {
-        return Ok(true);
-    }
     let Some(found) = draft::read(system, caller.organization, id, MAX_WAIT).await? else { return Ok(false) };
-    let scope = found.access_scope(&facts);
-    Ok(!facts.roster.is_restricted(&scope) || draft::check_can_manage(&found.permit, caller.member, &facts).is_ok())
+    Ok(draft::check_can_manage(&found.permit, caller.member, &facts).is_ok())
 }

@@ -354,14 +354,20 @@ async fn break_glass_records_a_restricted_cluster_that_the_environment_moved_to(
 
 #[tokio::test]
 async fn only_those_involved_get_the_secrets() {
-    let (world, cast) = world_with(approvals(1)).await;
+    let (world, cast) = world_with(json!({ "approvers": { "teams": ["SRE"] } })).await;
     let system = &world.system;
     let id = deploy(system, &cast.ana, "production").await.unwrap().id;
-    requests::payload(system, &cast.el, id).await.unwrap();
-    set(system, &cast.di, cast.api, restricted_to(&["SRE"])).await;
-    for (caller, is_involved) in [(&cast.ana, true), (&cast.bo, true), (&cast.di, true), (&cast.el, false)] {
-        assert_eq!(requests::overview(system, caller, id).await.unwrap().can_reveal_secrets, is_involved);
-        assert_eq!(requests::payload(system, caller, id).await.is_ok(), is_involved);
+    let reader = world.token(&cast.el, &["requests.read"]).await;
+    for is_restricted in [false, true] {
+        if is_restricted {
+            set(system, &cast.di, cast.api, restricted_to(&["SRE"])).await;
+        }
+        for (caller, is_involved) in
+            [(&cast.ana, true), (&cast.bo, true), (&cast.di, true), (&cast.el, false), (&reader, false)]
+        {
+            assert_eq!(requests::overview(system, caller, id).await.unwrap().can_reveal_secrets, is_involved);
+            assert_eq!(requests::payload(system, caller, id).await.is_ok(), is_involved);
+        }
     }
 }
 

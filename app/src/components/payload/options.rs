@@ -91,7 +91,11 @@ impl ViewerOptions {
     /// Keeps the secrets hidden whatever the URL says, unless the viewer `can_reveal` them.
     #[must_use]
     pub fn allowing_secrets(self, can_reveal: bool) -> Self {
-        Self { reveal_secrets: self.reveal_secrets && can_reveal, locks_secrets: !can_reveal, ..self }
+        Self {
+            reveal_secrets: self.reveal_secrets && can_reveal,
+            locks_secrets: self.locks_secrets || !can_reveal,
+            ..self
+        }
     }
 
     #[must_use]

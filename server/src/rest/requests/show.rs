@@ -81,7 +81,7 @@ async fn show(
 /// Show a request's payload
 ///
 /// Returns the payload as it was submitted, including `before` if the request had one. If the request has no payload,
-/// the response is 404. If its target is restricted and it has secrets, only those involved get it. API tokens need the scope `requests.read`.
+/// the response is 404. If it has secrets, only those involved get it. API tokens need the scope `requests.read`.
 #[utoipa::path(get, path = "/requests/{id}/payload", tag = "Requests",
     responses((status = 200, description = "The payload", body = WholePayload)))]
 async fn payload(
@@ -108,7 +108,7 @@ struct BoundParams {
 /// Show a request's bound inputs
 ///
 /// Returns the files, folders and command line that the approval covers besides the payload. The object is empty if
-/// there are none. If the target is restricted, only those involved see the command's secrets. API tokens need the
+/// there are none. Only those involved see the command's secrets. API tokens need the
 /// scope `requests.read`.
 #[utoipa::path(get, path = "/requests/{id}/bound", tag = "Requests", params(BoundParams),
     responses((status = 200, description = "The bound inputs", body = BoundInputs)))]

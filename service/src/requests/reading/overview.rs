@@ -11,6 +11,7 @@ use crate::break_glass::{LetThroughOffer, find_offer};
 use crate::memory::Reservation;
 use crate::requests::deciding::warnings::find_outdating_request;
 use crate::requests::opening::trigger::add_starter_advice;
+use crate::store::Reader;
 use crate::store::Tx;
 use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::store::requests::{self, superseding};
@@ -56,6 +57,10 @@ pub struct RequestOverview {
     pub can_reveal_secrets: bool,
     /// The same for the request that this one resubmits.
     pub can_reveal_earlier_secrets: bool,
+    /// Whether that request's target is restricted.
+    pub is_earlier_restricted: bool,
+    /// Whether the caller can see the secrets in `base_payload`, if it has any.
+    pub can_reveal_base_secrets: bool,
     /// Whether the request is ready for the job that opened it.
     pub awaits_job: bool,
     /// Whether that job seems to have ended, and a person should re-run it.
@@ -89,6 +94,11 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
         Some(comparison) => requests::payload(&tx, comparison.base.id).await?,
         None => None,
     };
+    let mut can_reveal_base_secrets = true;
+    if let Some(comparison) = context.comparison.as_ref().filter(|comparison| comparison.base.has_secrets) {
+        let base = requests::read(&tx, Reader::system(caller.organization), comparison.base.id, now).await?;
+        can_reveal_base_secrets = base.can_reveal_secrets(member, &current.facts.roster);
+    }
     let break_glass = find_offer(&tx, caller, &current, now).await?;
     let bypass_session =
         load_bypass_session(&tx, caller.organization, &current.loaded.request, &current.facts.roster).await?;
@@ -101,7 +111,7 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
     let build = move || {
         let (request, facts) = (&current.loaded.request, &current.facts);
         let approvers = view_parts.history.approvers(request, facts);
-        let can_reveal_earlier_secrets = detail_parts.can_reveal_earlier_secrets;
+        let DetailParts { can_reveal_earlier_secrets, is_earlier_restricted, .. } = detail_parts;
         let resubmitted_rejection = if request.state_at(now).is_open() { detail_parts.rejection.clone() } else { None };
         let detail = detail_parts.build(view_parts, &current);
         context.progress = progress(request, &detail.request, member, facts);
@@ -126,6 +136,8 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
             held_by,
             refusals_if_enforced,
             can_reveal_earlier_secrets,
+            is_earlier_restricted,
+            can_reveal_base_secrets,
             memory,
         }
     };

@@ -123,6 +123,7 @@ pub(in crate::requests) struct DetailParts {
     pub timeline: Vec<EventView>,
     earlier: Option<ResubmittedRequest>,
     pub can_reveal_earlier_secrets: bool,
+    pub is_earlier_restricted: bool,
     /// The rejection of the request that this one resubmits.
     pub rejection: Option<EarlierRejection>,
     resubmissions: Vec<(RequestId, u64)>,
@@ -143,6 +144,7 @@ impl DetailParts {
             can_reveal_earlier_secrets: earlier
                 .as_ref()
                 .is_some_and(|one| one.can_reveal_secrets(caller.member, roster)),
+            is_earlier_restricted: earlier.as_ref().is_some_and(|one| roster.is_restricted(&one.access_scope())),
             rejection: earlier.as_ref().and_then(|earlier| EarlierRejection::new(earlier, roster)),
             earlier: match earlier {
                 Some(earlier) => Some(load_resubmitted_request(tx, request, earlier).await?),

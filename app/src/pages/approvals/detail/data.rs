@@ -2,6 +2,7 @@
 
 use governance::ids::{MemberId, RequestId};
 use governance::payloads::change_summary::PayloadFormat;
+use governance::payloads::payload::Payload;
 use governance::request::Access;
 use governance::wire::cluster_gates::PassedChanges;
 use governance::{Action, Permission};
@@ -103,14 +104,21 @@ fn render_payloads(
     is_large: bool,
 ) -> (Option<RenderedPayload>, Option<RenderedResubmissionDiff>) {
     let detail = &mut overview.detail;
-    if !overview.can_reveal_earlier_secrets {
+    let hides_earlier_secrets = !overview.can_reveal_earlier_secrets
+        && detail.earlier.as_ref().and_then(|earlier| earlier.payload.as_ref()).is_some_and(has_secrets);
+    if hides_earlier_secrets {
         // The comparison reads both payloads as the newer one's type, which anyone can choose to hide nothing.
-        detail.earlier.take_if(|earlier| earlier.payload.as_ref().is_some_and(has_secrets));
+        let own = detail.payload.clone();
+        let has_same_type =
+            |earlier: Option<Payload>| own.zip(earlier).and_then(|(own, earlier)| own.after(earlier)).is_some();
+        detail.earlier.take_if(|earlier| overview.is_earlier_restricted || !has_same_type(earlier.payload.clone()));
     }
-    let since = RenderedResubmissionDiff::from_detail(detail, since_options, is_large);
+    let since =
+        RenderedResubmissionDiff::from_detail(detail, since_options.allowing_secrets(!hides_earlier_secrets), is_large);
 
     let compared = overview.base_payload.take().and_then(|base| detail.payload.clone()?.after(base));
     let base = compared.as_ref().and(overview.context.comparison.as_ref()).map(|comparison| comparison.base.number);
+    let options = options.allowing_secrets(base.is_none() || overview.can_reveal_base_secrets);
     let render =
         |payload| render_cached(is_large, options.with_base(base), |options| RenderedPayload::new(payload, options));
     let payload = compared.as_ref().or(detail.payload.as_ref()).map(render);

@@ -1,10 +1,11 @@
 //! Reads the environment variables that GitHub Actions, GitLab and Jenkins set for their jobs.
 
 mod commits;
+mod git;
 mod job;
 
 pub(crate) use commits::CommitObjects;
-pub(crate) use job::CiJob;
+pub(crate) use job::{CiJob, fit_into_header};
 
 /// The endpoint that issues ID tokens to a GitHub Actions job. Only available with the permission `id-token: write`.
 #[derive(Clone)]

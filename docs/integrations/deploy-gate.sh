@@ -16,7 +16,7 @@ usage() { sed -n '4,5p' "$0" >&2; exit 2; }
 [ $# -ge 5 ] || usage
 project=$1 environment=$2 reason=$3
 shift 3
-covered=(--bind-command) files=()
+covered=() files=()
 if [ "$1" != "--" ]; then
   covered+=(--payload "$1") files+=("$1")
   shift
@@ -38,4 +38,4 @@ exec countersign run \
   --action release.deploy --project "$project" --environment "$environment" --reason "$reason" \
   --idempotency-key "$key" --timeout "${GATE_TIMEOUT:-24h}" \
   --not-before next-window --on-interrupt leave --ask-again \
-  "${covered[@]}" -- "$@"
+  ${covered[@]+"${covered[@]}"} -- "$@"

@@ -31,5 +31,5 @@ jobs:
           curl -fsS --retry 5 --proto =https -o countersign "$COUNTERSIGN_URL/download/countersign-linux-$(uname -m)"
           chmod +x countersign
           exec ./countersign run --ci="$LEG" --action release.deploy --project api --environment production \
-            --timeout 2h --payload release.yaml --bind deploy.sh --bind-command -- ./deploy.sh release.yaml
+            --timeout 2h --payload release.yaml --bind deploy.sh -- ./deploy.sh release.yaml
           # `exec` ends this step. Put a smoke test into a job of its own.

@@ -30,4 +30,4 @@ deploy:
     # Put a smoke test into a job of its own.
     - |
       ./countersign run --ci="$LEG" --action release.deploy --project api --environment production \
-        --timeout 2h --payload release.yaml --bind deploy.sh --bind-command -- ./deploy.sh release.yaml
+        --timeout 2h --payload release.yaml --bind deploy.sh -- ./deploy.sh release.yaml

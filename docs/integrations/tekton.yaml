@@ -56,7 +56,7 @@ spec:
         exec countersign run --action release.deploy --project "$PROJECT" --environment "$ENVIRONMENT" \
           --reason "$REASON" --triggered-by "$STARTED_BY" --payload release.yaml --idempotency-key "$KEY" --timeout 24h \
           --not-before next-window --on-interrupt leave --ask-again \
-          --bind deploy.sh --bind-command -- ./deploy.sh release.yaml
+          --bind deploy.sh -- ./deploy.sh release.yaml
 ---
 apiVersion: tekton.dev/v1
 kind: Pipeline

@@ -24,5 +24,5 @@ apply:
     # The approved command applies the plan only if it still reads like the text that approvers saw.
     - |
       ./countersign run --ci="$STACK" --action terraform.apply --project api --environment production \
-        --timeout 2h --payload plan.txt --skip-empty-plan --bind-command -- \
+        --timeout 2h --payload plan.txt --skip-empty-plan -- \
         sh -c 'terraform show -no-color plan | cmp - plan.txt && terraform apply plan'

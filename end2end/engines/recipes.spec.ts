@@ -1,5 +1,8 @@
 // The recipes, as the app prints them, on engines that imitate their hosts.
 import { expect } from "@playwright/test";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { createBoundPolicy, ONE_APPROVAL } from "../support/acme";
 import { expectExit, waitForRequestPath, type RunningScript } from "../support/pipeline";
 import { lintWorkflow, Repository } from "./repository";
 import { test, type Site } from "./site";
@@ -97,6 +100,26 @@ for (const host of ["github", "gitlab"] as const) {
       }
       for (const job of jobs) await expectExit(job, 0, "succeeded");
       expect(repository.deployed().sort()).toEqual(REGIONS.map((region) => `1.0 ${region}`));
+    });
+
+    test("staging comes first although its command differs, and no secret variable is stored", async ({ site }) => {
+      const stagingFirst = { ...ONE_APPROVAL, name: "Staging first", requireSuccessIn: { environments: ["staging"] } };
+      await createBoundPolicy(site.rest, stagingFirst, { environment: "api/production" });
+      const recipe = (await site.recipe(host)).replace(/(exec )?(\.\/countersign run [^]*?deploy\.sh release\.yaml)/, (_, exec = "", run: string) => {
+        const to = (environment: string) => `${run.replace("production", environment)} ${environment} "$DB_PASSWORD"`;
+        return `export DB_PASSWORD=opal-7731; ${to("staging")} && ${exec}${to("production")}`;
+      });
+      const repository = new Repository(site, host, recipe);
+      const job = await repository.start(repository.push("1.0"));
+      const [id] = await site.pending();
+      expect((await site.rest.get(`/requests/${id}/bound`)).command).toEqual(["./deploy.sh", "release.yaml", "production", "$DB_PASSWORD"]);
+      expect(await site.review("cy", id!)).toBe(201);
+      await expectExit(job, 0, "succeeded");
+      expect(repository.deployed()).toEqual(["1.0", "1.0"]);
+
+      const backup = join(site.folder, "backup.db");
+      await site.server.run("backup", backup);
+      expect(readFileSync(backup).includes("opal-7731")).toBe(false);
     });
 
     test("a failing later step fails the job", async ({ site }) => {

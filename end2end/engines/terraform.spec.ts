@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createBoundPolicy, ONE_APPROVAL } from "../support/acme";
-import { expectExit, waitForRequestPath, type RunningScript } from "../support/pipeline";
+import { expectExit, Pipeline, waitForRequestPath, type RunningScript } from "../support/pipeline";
 import { lintWorkflow, PATH, Repository, type Run } from "./repository";
 import { test, type Host, type Site } from "./site";
 
@@ -25,7 +25,7 @@ status=$?
 [ $status = 2 ] || exit $status
 `;
   writeFileSync(join(site.folder, "bin/terraform"), wrapper, { mode: 0o755 });
-  await site.rest.post("/actions", { key: "terraform.apply", replacesOlder: true });
+  await site.rest.post("/actions", { key: "terraform.apply" });
   await createBoundPolicy(site.rest, { ...ONE_APPROVAL, name: "Plans", actions: ["terraform.apply"] }, { environment: "api/production" });
   return site.recipe(host, { kind: "terraform", bots });
 }
@@ -189,6 +189,36 @@ for (const host of ["github", "gitlab"] as const) {
     });
   });
 }
+
+test("two Jenkins jobs share one API token, and a reverted second attempt holds the first", async ({ site }) => {
+  await prepare(site, "github");
+  const account = await site.rest.post("/service-accounts", { name: "Jenkins", scopes: ["requests.open", "requests.read", "requests.claim"] });
+  const pipeline = await Pipeline.create(site.server, (await site.rest.post(`/service-accounts/${account.id}/tokens`, { name: "ci" })).secret);
+  const script = `set -e; PATH="${site.folder}/bin:$PATH"; mkdir -p "$JOB_NAME"; cd "$JOB_NAME"
+    printf 'resource "terraform_data" "%s" {}\\n' $RESOURCES > main.tf
+    terraform plan -input=false -out plan
+    terraform show -no-color plan > plan.txt
+    exec countersign run --ci="$ATTEMPT" --action terraform.apply --project api --environment production \\
+      --triggered-by ana@acme.example --no-wait --payload plan.txt --skip-empty-plan -- terraform apply plan`;
+  const build = (JOB_NAME: string, GIT_COMMIT: string, RESOURCES: string, ATTEMPT = "") =>
+    pipeline.start(script, { JENKINS_URL: "https://ci.example", JOB_NAME, GIT_COMMIT, RESOURCES, ATTEMPT });
+  const approve = async (job: RunningScript) => {
+    await expectExit(job, 20, "");
+    expect(await site.review("cy", await requestOf(job))).toBe(201);
+  };
+
+  await approve(build("app", "a1", "db"));
+  await approve(build("network", "a1", "subnet"));
+  await expectExit(build("network", "a1", "subnet"), 0, "Apply complete");
+  await expectExit(build("app", "a1", "db"), 0, "Apply complete");
+
+  await approve(build("app", "a2", "cache"));
+  await expectExit(build("app", "a3", "cache db", "2"), 20, "");
+  await expectExit(build("app", "a2", "cache"), 13, "a newer plan for this stack");
+  await expectExit(build("app", "a4", "db"), 0, "which this plan supersedes");
+  expect(readFileSync(join(pipeline.folder, "app/terraform.tfstate"), "utf8")).toContain('"db"');
+  await pipeline.close();
+});
 
 test("actionlint and zizmor accept GitHub's recipe for Terraform", async ({ site }) => {
   lintWorkflow(new Stack(site, "github", await prepare(site, "github"), "app").push("1"));

@@ -109,6 +109,9 @@ mod m0089_headlines;
 mod m0090_handled_mails;
 mod m0091_policy_guards;
 mod m0092_makers;
+mod m0093_content_digests;
+mod m0094_plans_of_any_token;
+mod m0095_database_identity;
 mod postgres_faults;
 mod postgres_options;
 
@@ -213,6 +216,9 @@ impl MigratorTrait for Migrator {
             Box::new(m0090_handled_mails::Migration),
             Box::new(m0091_policy_guards::Migration),
             Box::new(m0092_makers::Migration),
+            Box::new(m0093_content_digests::Migration),
+            Box::new(m0094_plans_of_any_token::Migration),
+            Box::new(m0095_database_identity::Migration),
         ]
     }
 }

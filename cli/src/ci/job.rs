@@ -1,13 +1,14 @@
 //! The values that `--ci` takes from the job. Each is the same in every attempt of that job, so that a re-run finds
 //! its request.
 
+use super::git::Git;
 use super::non_empty_var;
 use crate::client::CliFailure;
+use crate::output::sanitize;
 use governance::delivery::pipelines::{MAX_AUTHOR_BYTES, MERGE_QUEUE_BOT};
 use governance::payloads::change_summary::MAX_LEG_BYTES;
 use serde_json::Value;
 use sha2::{Digest, Sha256};
-use std::process::{Command, Stdio};
 
 /// A squashed commit's message can be longer than a reason.
 const MAX_MESSAGE_CHARS: usize = 1_000;
@@ -20,7 +21,11 @@ pub(crate) struct CiJob {
     leg: String,
     /// At Jenkins, a leg often counts the attempts instead.
     is_jenkins: bool,
+    /// The commit that started the job. After `workflow_run`, the one that the other workflow has built.
     pub commit: String,
+    /// Whether that, or what is checked out, isn't the commit of the job's ID token.
+    pub has_other_commit: bool,
+    pub warnings: Vec<String>,
     /// The head commit in GitHub's event, or `null`.
     pushed_commit: Value,
     /// The job's page, where no ID token names it.
@@ -28,7 +33,8 @@ pub(crate) struct CiJob {
 }
 
 impl CiJob {
-    pub fn from_env(leg: &str) -> Result<Self, CliFailure> {
+    /// Returns `None` on an unknown system.
+    pub fn from_env(leg: &str) -> Result<Option<Self>, CliFailure> {
         let is_set = |name| non_empty_var(name).is_some();
         let (run, commit, url) = if is_set("GITHUB_ACTIONS") {
             (["GITHUB_REPOSITORY", "GITHUB_RUN_ID"], "GITHUB_SHA", None)
@@ -38,18 +44,37 @@ impl CiJob {
             // Each attempt at Jenkins is a new build, so the commit stands for the run.
             (["JOB_NAME", "GIT_COMMIT"], "GIT_COMMIT", non_empty_var("JOB_URL"))
         } else {
-            return Err(CliFailure::InvalidInput(t!(run.unknown_ci).to_owned()));
+            return Ok(None);
         };
         let require =
             |name| non_empty_var(name).ok_or_else(|| CliFailure::InvalidInput(t!(run.ci_variable_missing, name)));
-        Ok(Self {
-            run: run.into_iter().map(require).collect::<Result<_, _>>()?,
+        let run = run.into_iter().map(require).collect::<Result<_, _>>()?;
+        let named_commit = require(commit)?;
+
+        let event = read_event().unwrap_or_default();
+        let built_commit = event["workflow_run"]["head_sha"].as_str();
+        let pushed_commit = ["/head_commit", "/merge_group/head_commit", "/workflow_run/head_commit"];
+        let pushed_commit = pushed_commit.into_iter().find_map(|path| event.pointer(path));
+
+        let head = Git::read_head();
+        let checked_out = head.as_ref().ok().and_then(Option::as_deref);
+        let has_other_commit = built_commit.into_iter().chain(checked_out).any(|commit| commit != named_commit);
+        let warnings = [
+            head.as_ref().err().map(|reason| t!(run.git_failed, reason = sanitize(reason))),
+            has_other_commit.then(|| t!(run.other_commit, commit = named_commit)),
+            built_commit.map(|_| t!(run.workflow_run).to_owned()),
+        ];
+
+        Ok(Some(Self {
+            run,
             leg: name_leg(leg),
             is_jenkins: !is_set("GITHUB_ACTIONS") && !is_set("GITLAB_CI"),
-            commit: require(commit)?,
-            pushed_commit: read_pushed_commit().unwrap_or_default(),
+            commit: built_commit.map_or(named_commit, str::to_owned),
+            has_other_commit,
+            warnings: warnings.into_iter().flatten().collect(),
+            pushed_commit: pushed_commit.cloned().unwrap_or_default(),
             url,
-        })
+        }))
     }
 
     /// Returns the idempotency key for one action on one target. A re-run after an upgrade must get the same one.
@@ -58,13 +83,14 @@ impl CiJob {
         format!("ci-{}", hex::encode(&Sha256::digest(parts.to_string())[..16]))
     }
 
-    /// Returns the leg in a form that fits into a header, unless it can differ between releases.
+    /// Returns the leg, unless it can differ between releases.
     pub fn leg_header(&self) -> Option<String> {
-        if self.leg.is_empty() || self.is_jenkins {
-            return None;
-        }
-        let fits = self.leg.len() <= MAX_LEG_BYTES && self.leg.bytes().all(|byte| matches!(byte, b' '..=b'~'));
-        Some(if fits { self.leg.clone() } else { hex::encode(Sha256::digest(&self.leg)) })
+        (!self.leg.is_empty() && !self.is_jenkins).then(|| fit_into_header(&self.leg))
+    }
+
+    /// Returns the leg of a plan. At Jenkins, that's the job's name.
+    pub fn stack_header(&self) -> Option<String> {
+        if self.is_jenkins { self.run.first().map(|name| fit_into_header(name)) } else { self.leg_header() }
     }
 
     /// Returns the commit's message, after the leg: "[eu] Fix checkout".
@@ -116,9 +142,13 @@ fn name_leg(text: &str) -> String {
     }
 }
 
-fn read_pushed_commit() -> Option<Value> {
-    let event: Value = serde_json::from_slice(&std::fs::read(non_empty_var("GITHUB_EVENT_PATH")?).ok()?).ok()?;
-    event.get("head_commit").or_else(|| event.pointer("/merge_group/head_commit")).cloned()
+pub(crate) fn fit_into_header(leg: &str) -> String {
+    let fits = leg.len() <= MAX_LEG_BYTES && leg.bytes().all(|byte| matches!(byte, b' '..=b'~'));
+    if fits { leg.to_owned() } else { hex::encode(Sha256::digest(leg)) }
+}
+
+fn read_event() -> Option<Value> {
+    serde_json::from_slice(&std::fs::read(non_empty_var("GITHUB_EVENT_PATH")?).ok()?).ok()
 }
 
 /// Reads a part of the commit, such as `%B` for its message.
@@ -127,8 +157,7 @@ fn read_pushed_commit() -> Option<Value> {
 fn read_from_git(commit: &str, placeholder: &str) -> Option<String> {
     let format = format!("--format={placeholder}");
     let arguments = ["log", "-1", "--no-show-signature", &format, commit, "--"];
-    let output = Command::new("git").args(arguments).stdin(Stdio::null()).output().ok()?;
-    output.status.success().then(|| String::from_utf8_lossy(&output.stdout).into_owned())
+    Some(String::from_utf8_lossy(&Git::new().run(&arguments, "")?).into_owned())
 }
 
 fn first_chars(text: &str, count: usize) -> String {

@@ -32,7 +32,6 @@ impl Flags {
             "payload.before" => "before",
             "payload.json" | "payload.text" => "payload",
             "bound.files" => "bind",
-            "bound.command" => "bind-command",
             other => other,
         };
         if self.0.iter().any(|known| known == flag) { format!("--{flag}") } else { field.to_owned() }

@@ -130,7 +130,7 @@ fn print_progress(progress: &RequestProgress, policies: &[PolicyProgress], out: 
 fn print_source(request: &RequestWithContext, out: &mut dyn Write) -> io::Result<()> {
     let (context, mut lines) = (&request.context, Vec::new());
     if let Some(origin) = &context.origin {
-        lines.extend(origin.commit_url.as_ref().map(|url| t!(requests.commit, url)));
+        lines.extend(origin.deployed_commit().and(origin.commit_url.as_ref()).map(|url| t!(requests.commit, url)));
         lines.extend(origin.run_url.as_ref().map(|url| t!(requests.run, url)));
     }
     lines.extend(

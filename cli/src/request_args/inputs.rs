@@ -1,5 +1,5 @@
-//! The inputs that an approval covers: the payload, the files named by `--bind` and the command line with
-//! `--bind-command`. They are read when the request is opened, and again before the command runs.
+//! The inputs that an approval covers: the payload, the files named by `--bind` and the command line.
+//! They are read when the request is opened, and again before the command runs.
 
 use super::{PayloadInput, bound};
 use crate::client::CliFailure;
@@ -8,6 +8,8 @@ use governance::payloads::payload::{BoundInputs, Digest};
 pub struct RequestInputs {
     pub payload: PayloadInput,
     pub bound: BoundInputs,
+    /// Whether staging first compares the command, too.
+    pub compares_command: bool,
 }
 
 /// The result of reading the inputs again.

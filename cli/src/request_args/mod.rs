@@ -12,8 +12,10 @@ use crate::client::{CliFailure, Client, present_params};
 use clap::builder::{OsStringValueParser, PossibleValue, TypedValueParser};
 use governance::payloads::payload::BoundInputs;
 use governance::timing::options::NEXT_WINDOW;
+use governance::timing::superseding::is_plan;
 use governance::wire::requests::{OpenBody, RequestView, TargetBody};
 use governance::{Action, Executor};
+use reader::read_changes;
 use std::ffi::OsStr;
 use std::time::Duration;
 
@@ -74,12 +76,18 @@ pub struct RequestArgs {
     #[arg(skip)]
     merge_queue_author: Option<String>,
     #[arg(skip)]
-    pub(crate) leg: Option<String>,
+    leg: Option<String>,
+    /// The leg, if the request is a plan.
+    #[arg(skip)]
+    stack: Option<String>,
     #[arg(skip)]
     pub(crate) commit_author: Option<String>,
     /// The commit of the job, if it deploys.
     #[arg(skip)]
     pub(crate) deployed_commit: Option<String>,
+    /// Whether the job works on another commit than its ID token names.
+    #[arg(skip)]
+    pub(crate) has_other_commit: bool,
     /// The audiences of `run --credential`, which are part of the payload of access.
     #[arg(skip)]
     pub(crate) audiences: Vec<String>,
@@ -100,10 +108,28 @@ impl RequestArgs {
         self.not_before.get_or_insert_with(|| NEXT_WINDOW.to_owned());
         self.merge_queue_author = job.merge_queue_author();
         self.leg = job.leg_header();
+        self.stack = job.stack_header();
         self.commit_author = job.author_header();
-        if self.action == Action::ReleaseDeploy {
+        self.has_other_commit = job.has_other_commit;
+        if self.action == Action::ReleaseDeploy && !job.has_other_commit {
             self.deployed_commit = Some(job.commit.clone());
         }
+    }
+
+    /// On an unknown system, flags must say what the job would.
+    pub(crate) fn complete_without_job(&mut self, leg: &str) -> Result<(), CliFailure> {
+        if !self.has_idempotency_key() {
+            return Err(CliFailure::InvalidInput(t!(run.unknown_ci).to_owned()));
+        }
+        self.not_before.get_or_insert_with(|| NEXT_WINDOW.to_owned());
+        self.stack = (!leg.is_empty()).then(|| ci::fit_into_header(leg));
+        Ok(())
+    }
+
+    /// Returns the value for the header `Countersign-Leg`.
+    pub(crate) fn leg(&self, inputs: &RequestInputs) -> Option<String> {
+        let format = || Some(read_changes(&inputs.payload.body.clone()?.check().ok()?).format);
+        if self.stack != self.leg && is_plan(self.action, format()) { self.stack.clone() } else { self.leg.clone() }
     }
 
     /// Returns whether the caller or Countersign runs the action after approval.
@@ -152,7 +178,7 @@ impl RequestArgs {
             None => PayloadInput::read(self.payload.as_deref(), self.media_type.as_deref(), self.before.as_deref())?,
         };
         let files = self.bind.iter().map(|path| bound::digest_path(path)).collect::<Result<_, _>>()?;
-        Ok(RequestInputs { payload, bound: BoundInputs { files, command } })
+        Ok(RequestInputs { payload, bound: BoundInputs { files, command }, compares_command: false })
     }
 
     /// Builds the body for `POST /requests`.
@@ -162,6 +188,8 @@ impl RequestArgs {
         let author = self.merge_queue_author.clone();
         // An ID token names its starter, and its exchange names who ran the job again.
         let starter = if client.has_token() { ci::rerun_by().or(author).or_else(ci::started_by) } else { author };
+        let mut bound = inputs.bound.clone();
+        let command = if inputs.compares_command { Vec::new() } else { std::mem::take(&mut bound.command) };
         OpenBody {
             action: self.action.key().to_owned(),
             target: TargetBody {
@@ -171,7 +199,8 @@ impl RequestArgs {
             },
             reason: self.reason.clone(),
             payload: inputs.payload.body.clone(),
-            bound: inputs.bound.clone(),
+            bound,
+            command,
             resubmission_of: None,
             not_before: self.not_before.clone(),
             not_after: self.not_after.clone(),

@@ -17,16 +17,13 @@ impl RunContext<'_> {
         }
         let mut body = EmptyPlanBody::new(request.action, request.target);
         body.reason = request.reason;
-        body.leg.clone_from(&self.args.request.leg);
+        body.leg = self.args.request.leg(&self.inputs);
         let recorded: EmptyPlanView = self.call_server(t!(run.recording_empty_plan), move |client| {
             client.post_retrying_conflicts("/empty-plans", None, &body)
         })?;
         self.progress.log(t!(run.empty_plan));
         for earlier in &recorded.cancelled {
             self.progress.log(&t!(run.empty_plan_cancelled, number = earlier.number));
-        }
-        if recorded.request.is_none() {
-            self.progress.log(t!(run.empty_plan_unverified));
         }
         Ok(true)
     }

@@ -14,6 +14,7 @@ mod on_interrupt;
 mod open;
 mod renewal;
 mod report;
+mod shown_command;
 mod step_summary;
 mod turn;
 mod wait;
@@ -92,6 +93,9 @@ pub struct Args {
     request: RequestArgs,
     #[command(flatten)]
     server: ServerArgs,
+    /// What `--ci` has noticed about the job.
+    #[arg(skip)]
+    warnings: Vec<String>,
 }
 
 impl Args {
@@ -100,7 +104,13 @@ impl Args {
         let mut args = self.clone();
         args.request.audiences = self.credential.iter().map(|credential| credential.audience.clone()).collect();
         if let Some(leg) = &self.ci {
-            args.request.complete_from(&CiJob::from_env(leg)?);
+            match CiJob::from_env(leg)? {
+                Some(job) => {
+                    args.request.complete_from(&job);
+                    args.warnings = job.warnings;
+                }
+                None => args.request.complete_without_job(leg)?,
+            }
             args.ask_again = true;
             args.on_interrupt.get_or_insert(OnInterrupt::Leave);
         }
@@ -164,13 +174,16 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
         Err(status) => return Ok(status),
     };
     // With --wait-only, a later job runs COMMAND, perhaps on another machine.
-    let program = args.command.first().filter(|_| !(args.wait_only && args.bind_command));
+    let program = args.command.first().filter(|_| !args.wait_only);
     if let Some((status, message)) = program.and_then(|program| command::check_executable(program).err()) {
         // Fail before anyone is asked to approve a command that can't start.
         writeln!(streams.err, "{message}")?;
         return Ok(status);
     }
     if let Some(warning) = inputs.payload.warning() {
+        writeln!(streams.err, "{warning}")?;
+    }
+    for warning in &args.warnings {
         writeln!(streams.err, "{warning}")?;
     }
     let interrupts = Interrupts::listen(!args.credential.is_empty())?;
@@ -222,12 +235,8 @@ fn validate_action(args: &Args) -> Result<(), CliFailure> {
 }
 
 fn read_inputs(args: &Args) -> Result<RequestInputs, CliFailure> {
-    let text = |argument: &OsString| {
-        let not_text = || CliFailure::InvalidInput(t!(run.argument_not_text, argument = argument.display()));
-        argument.to_str().map(str::to_owned).ok_or_else(not_text)
-    };
-    let command = args.command.iter().filter(|_| args.bind_command).map(text).collect::<Result<_, _>>()?;
-    let inputs = args.request.read_inputs(command)?;
+    let command = shown_command::without_secrets(&args.command, std::env::vars_os())?;
+    let inputs = RequestInputs { compares_command: args.bind_command, ..args.request.read_inputs(command)? };
     if let Some(file) = inputs.payload.drained_pipe()
         && args
             .command

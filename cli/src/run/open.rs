@@ -97,9 +97,10 @@ impl RunContext<'_> {
         commits: Option<&CommitObjects>,
     ) -> Result<RequestWithContext, u8> {
         let (client, retrier) = self.retrying_client();
-        let commits = commits.map(|commits| commits.encoded.clone());
+        let other_commit = (self.args.request.has_other_commit && client.has_id_token()).then(String::new);
+        let commits = commits.map(|commits| commits.encoded.clone()).or(other_commit);
         let body = OpenBody { resubmission_of, commits, ..self.args.request.body(&self.inputs, &client) };
-        let leg = self.args.request.leg.clone();
+        let leg = self.args.request.leg(&self.inputs);
         let author = self.args.request.commit_author.clone();
         let task = self
             .interrupts

@@ -217,3 +217,62 @@ fn rerun_passes_over_a_superseded_retry_to_roll_back() {
     let keys = server.stub.calls_to("POST", "/requests");
     assert!(keys.len() == 2 && keys[1].header("idempotency-key").unwrap().ends_with("#42"));
 }
+
+#[test]
+fn stack_is_the_job_at_jenkins_and_the_given_name_on_an_unknown_system() {
+    let sandbox = Sandbox::new();
+    let plan = sandbox.write_file("plan.txt", include_str!("../../../reader/tests/payloads/tofu/destroy.txt"));
+    for (job, attempt) in [("network", "--ci="), ("network", "--ci=2"), ("database", "--ci=2")] {
+        let server = FakeServer::new(|_, _| None);
+        let mut run = sandbox.run(&server, &[attempt, "--payload", &plan, "--no-wait"], "true");
+        run.envs(JENKINS.to_vec()).env("JOB_NAME", job).finish().expect(20, &[]);
+        assert_eq!(server.stub.calls_to("POST", "/requests")[0].header("countersign-leg"), Some(job));
+    }
+
+    let server = FakeServer::new(|_, _| None);
+    let on_unknown_system = ["--ci=network", "--idempotency-key=7", "--payload", &plan, "--no-wait"];
+    sandbox.run(&server, &on_unknown_system, "true").finish().expect(20, &[]);
+    assert_eq!(server.stub.calls_to("POST", "/requests")[0].header("countersign-leg"), Some("network"));
+}
+
+#[test]
+fn server_gets_the_command_without_the_values_of_secret_variables() {
+    let (server, sandbox) = (FakeServer::reaching_state("approved"), Sandbox::new());
+    sandbox.run(&server, &[], "echo opal-7731 > ran").env("DB_PASSWORD", "opal-7731").finish().expect(0, &[]);
+    assert_eq!(sandbox.read("ran").unwrap(), "opal-7731\n");
+    let sent: Value = serde_json::from_str(&server.stub.calls_to("POST", "/requests")[0].body).unwrap();
+    assert_eq!(sent["command"], json!(["sh", "-c", "echo $DB_PASSWORD > ran"]));
+    assert!(server.stub.calls().iter().all(|call| !call.body.contains("opal")));
+}
+
+#[test]
+fn after_workflow_run_the_built_commit_gives_the_reason_and_the_artifact() {
+    let (server, sandbox) = (FakeServer::new(|_, _| None), Sandbox::new());
+    let event = json!({ "workflow_run": { "head_sha": "9b1e44d", "head_commit": { "message": "Fix checkout" } } });
+    let event = sandbox.write_file("event.json", &event.to_string());
+    let mut run = sandbox.run(&server, &["--ci", "--no-wait"], "true");
+    run.envs(GITHUB.to_vec())
+        .env("GITHUB_EVENT_PATH", event)
+        .finish()
+        .expect(20, &["`workflow_run` starts jobs", "another commit"]);
+    let sent: Value = serde_json::from_str(&server.stub.calls_to("POST", "/requests")[0].body).unwrap();
+    assert_eq!([&sent["reason"], &sent["artifact"]], ["Fix checkout", "9b1e44d"]);
+}
+
+#[test]
+fn clone_of_another_user_is_read_and_any_other_refusal_of_git_is_logged() {
+    let sandbox = Sandbox::new();
+    let script = "git init -q && git -c user.name=Ana -c user.email=ana@git.example commit -q --allow-empty -m 'Fix checkout' && git rev-parse HEAD";
+    let output = std::process::Command::new("sh").args(["-c", script]).current_dir(sandbox.path("")).output().unwrap();
+    let commit = String::from_utf8(output.stdout).unwrap();
+    let job =
+        [("CI_COMMIT_SHA", commit.trim()), ("GIT_TEST_ASSUME_DIFFERENT_OWNER", "1"), ("GIT_CONFIG_NOSYSTEM", "1")];
+
+    let workspace = sandbox.path("").canonicalize().unwrap();
+    let (_, body) = open(&sandbox, &[GITLAB, &job, &[("CI_PROJECT_DIR", workspace.to_str().unwrap())]], &["--ci"]);
+    assert_eq!(body["reason"], "Fix checkout");
+
+    let server = FakeServer::new(|_, _| None);
+    let mut run = sandbox.run(&server, &["--ci", "--no-wait"], "true");
+    run.envs(GITLAB.to_vec()).envs(job).finish().expect(20, &["Git can't read the job's commit", "dubious ownership"]);
+}

@@ -45,6 +45,7 @@ impl Sandbox {
             "GITHUB_STEP_SUMMARY",
             "JENKINS_URL",
             "JENKINS_HOME",
+            "GITHUB_WORKSPACE",
         ];
         let countersign_vars = ["TOKEN", "ID_TOKEN", "ORGANIZATION", "SERVICE_ACCOUNT", "TRIGGERED_BY", "CA_FILE"];
         let countersign_vars = countersign_vars.map(|name| format!("COUNTERSIGN_{name}"));

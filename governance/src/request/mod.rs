@@ -145,6 +145,8 @@ pub struct Request {
     pub opened_by: Option<MemberId>,
     pub reason: String,
     pub digest: Digest,
+    /// The digest without the command, if staging first doesn't compare that.
+    pub content_digest: Option<Digest>,
     /// The dangers that were found in the payload when the request was opened.
     pub assessment: Assessment,
     /// Whether the request needed approval when it was opened, needed none, or was bypassed.

@@ -88,6 +88,8 @@ pub struct RequestInput {
     pub triggered_by: Option<TriggerRef>,
     pub reason: String,
     pub digest: Digest,
+    /// See [`Request::content_digest`].
+    pub content_digest: Option<Digest>,
     pub resubmission_of: Option<(RequestId, u64)>,
     /// The planned start, the artifact and the tickets.
     pub options: RequestOptions,
@@ -125,6 +127,7 @@ impl RequestInput {
             admission: None,
             verified_run: VerifiedRun::default(),
             secret: None,
+            content_digest: None,
             awaited_session: None,
         }
     }
@@ -187,6 +190,7 @@ impl RequestInput {
             verified_run: self.verified_run,
             queue_position: QueuePosition::default(),
             secret: self.secret,
+            content_digest: self.content_digest,
             awaited_session: self.awaited_session,
             outage_record: None,
         }

@@ -70,8 +70,8 @@ impl Request {
     /// Returns what identifies the request's artifact: the one that it names, or else its digest. Requests without a
     /// payload share one digest, so that identifies nothing.
     pub fn artifact(&self) -> Option<String> {
-        let digest = || (self.digest != payload::digest(None)).then(|| self.digest.to_string());
-        self.options.artifact.clone().or_else(digest)
+        let digest = Some(self.content_digest.unwrap_or(self.digest)).filter(|digest| *digest != payload::digest(None));
+        self.options.artifact.clone().or_else(|| digest.map(|digest| digest.to_string()))
     }
 
     /// Whether the request deploys, promotes or rolls back. A cluster's gate opens no such request.

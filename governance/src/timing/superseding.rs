@@ -175,11 +175,26 @@ impl Contender {
         is_same_stack && self.verified_run.is_later_run(&other.verified_run) && !other.is_rollback()
     }
 
+    /// Whether this opened after `other`, a plan of its stack, and no ID tokens prove the order of the two. Both requests
+    /// must have the same target.
+    pub fn follows_plan_without_proof(&self, other: &Self) -> bool {
+        let has_proof = self.verified_run.rank.is_some() && other.verified_run.rank.is_some();
+        let is_same_stack = self.action == other.action && !self.verified_run.is_other_leg(&other.verified_run);
+        let is_plan = other.verified_run.plan.is_some() && !other.is_rollback();
+        is_plan && is_same_stack && !has_proof && self.number > other.number
+    }
+
+    /// Without proof of order, an empty plan holds nothing. It has cancelled the plans of its own account.
+    fn is_later_plan(&self, other: &Self) -> bool {
+        self.is_later_result_of_stack(other)
+            || self.verified_run.plan.is_some() && self.follows_plan_without_proof(other)
+    }
+
     /// Whether `other` is a plan, and this later run of its stack has planned something else.
-    fn has_planned_otherwise(&self, other: &Self) -> bool {
+    pub fn has_planned_otherwise(&self, other: &Self) -> bool {
         let is_same_target = self.key.is_some() && self.key == other.key;
         let reads_differently = other.verified_run.plan.is_some() && self.verified_run.plan != other.verified_run.plan;
-        is_same_target && reads_differently && self.is_later_result_of_stack(other)
+        is_same_target && reads_differently && self.is_later_plan(other)
     }
 
     /// Places a new request behind those that later runs have opened for the same thing. A rollback goes back on
@@ -247,7 +262,7 @@ impl Contender {
     /// Forgets a confirmation that was about anything but a later run of this plan's stack. It then showed no revert.
     pub fn check_confirmation<'a>(&mut self, mut others: impl Iterator<Item = &'a Self>) {
         let confirmed = others.find(|other| Some(other.number) == self.verified_run.confirmed_newer);
-        if !confirmed.is_some_and(|other| other.is_later_result_of_stack(self)) {
+        if !confirmed.is_some_and(|other| other.is_later_plan(self)) {
             self.verified_run.confirmed_newer = None;
         }
     }
@@ -267,7 +282,8 @@ pub fn is_plan(action: Action, format: Option<PayloadFormat>) -> bool {
     matches!(format, Some(PayloadFormat::Plan | PayloadFormat::PlanJson)) || action.key() == "terraform.apply"
 }
 
-/// Returns a digest that is equal for plans that read the same. A plan as JSON also says when it was made.
+/// Returns a digest that is equal for plans that read the same. A plan as JSON also says when it was made, and lists the
+/// attributes that it has read in any order.
 pub fn plan_digest(plan: &Payload) -> Digest {
     let text = match plan {
         Payload::Json { json, .. } => json.as_str(),
@@ -275,6 +291,7 @@ pub fn plan_digest(plan: &Payload) -> Digest {
     };
     let Ok(mut fields) = serde_json::from_str::<BTreeMap<String, &RawValue>>(text) else { return plan.digest() };
     fields.remove("timestamp");
+    fields.remove("relevant_attributes");
     serde_json::to_vec(&fields).map_or_else(|_| plan.digest(), Digest::compute)
 }
 

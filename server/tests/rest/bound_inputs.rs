@@ -46,7 +46,7 @@ impl Pipeline {
         let [text, plan, migrations, destination] =
             ["plan.txt", "plan", "migrations", destination].map(|name| self.path(name));
         let ask = ["run", "--action", "release.deploy", "--project", "api", "--environment", "production"];
-        let bind = ["--payload", &text, "--bind", &plan, "--bind", &migrations, "--bind-command"];
+        let bind = ["--payload", &text, "--bind", &plan, "--bind", &migrations];
         countersign(&self.url, &self.token, &[&ask, &bind[..], options, &["--", "cp", &plan, &destination]].concat())
     }
 
@@ -140,5 +140,27 @@ async fn bound_inputs_are_refused_if_an_executor_or_the_server_runs_the_action()
     for action in ["release.deploy", "environment.freeze"] {
         let body = json!({ "action": action, "target": deployment()["target"], "bound": { "command": ["true"] } });
         assert_eq!(api.post(&di, "/requests", body).await.expect(422)["errors"][0]["field"], "bound");
+    }
+}
+
+#[tokio::test]
+async fn staging_first_compares_the_command_only_with_its_flag() {
+    for (flags, status) in [(&[][..], 0), (&["--bind-command"], 13)] {
+        let api = api().await;
+        let mut policy = simple_policy("Staging first");
+        policy["quorum"] = json!({ "minApprovals": 0 });
+        policy["requireSuccessIn"] = json!({ "environments": ["staging"] });
+        api.bind_policy(&api.person("di").await, policy).await;
+        let TestAuth::Token(token) = api.pipeline().await else { panic!("a pipeline has a token") };
+        let (url, release) = (listen(&api).await, tempfile::NamedTempFile::new().unwrap());
+        let deploy = async |version: &str, environment: &str| {
+            fs::write(&release, version).unwrap();
+            let ask = ["run", "--action", "release.deploy", "--project", "api", "--environment", environment];
+            let rest = ["--no-wait", "--payload", release.path().to_str().unwrap(), "--", "true", environment];
+            countersign(&url, &token, &[&ask, flags, &rest].concat()).await.unwrap()
+        };
+        deploy("1.0", "staging").await.expect(0);
+        deploy("1.0", "production").await.expect(status);
+        deploy("1.1", "production").await.expect(13);
     }
 }

@@ -62,8 +62,10 @@ pub struct Model {
     pub admission: Option<String>,
     /// The planned start and end, the artifact and the tickets, as JSON. `None` if there are none.
     pub options: Option<String>,
-    /// A copy of the artifact in `options`, to find its runs.
+    /// The named artifact, or else `content_digest`.
     pub artifact: Option<String>,
+    /// The digest without the command, if staging first doesn't compare that.
+    pub content_digest: Option<String>,
     /// A copy of the tickets in `options`, separated by spaces, for the search.
     pub tickets: Option<String>,
     /// The wait of an approved request, as JSON.

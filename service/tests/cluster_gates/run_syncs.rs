@@ -273,7 +273,7 @@ async fn command_must_name_the_full_commit_and_any_pruning() {
         (format!("argocd app sync shop --revision {COMMIT}"), "at operation.sync.prune"),
         ("argocd app sync shop --revision main --prune".to_owned(), "at operation.sync.revision"),
         ("argocd app sync shop --prune".to_owned(), "doesn't name this sync"),
-        ("./deploy.sh".to_owned(), "Add --bind-command"),
+        ("./deploy.sh".to_owned(), "Give countersign run the command"),
     ] {
         let mut sent = release(&[checkout(2)]);
         sent["bound"]["command"] = json!(["sh", "-c", command]);

@@ -155,6 +155,7 @@ impl History<'_> {
             opened_by_id: Set(None),
             awaited_session_id: Set(None),
             secret_id: Set(None),
+            content_digest: Set(None),
             outage_record_id: Set(None),
             leg: Set(None),
             polled_at: Set(None),

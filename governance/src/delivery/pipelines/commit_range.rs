@@ -37,7 +37,7 @@ pub struct CommitBase {
 impl CommitBase {
     /// Returns `None` if the deployment's commit isn't known.
     pub fn new(id: RequestId, number: u64, deployed_at: Timestamp, origin: &Origin) -> Option<Self> {
-        Some(Self { id, number, deployed_at, commit: origin.commit.clone()? })
+        Some(Self { id, number, deployed_at, commit: origin.deployed_commit()?.to_owned() })
     }
 }
 

@@ -58,11 +58,22 @@ pub struct Origin {
     pub commit: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub commit_url: Option<String>,
+    /// Whether the job can have deployed another commit than `commit`, as after GitHub's event `workflow_run`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(feature = "openapi", schema(required = false))]
+    pub deploys_other_commit: bool,
     /// The ID of the workflow run at GitHub, or of the pipeline at GitLab.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub run: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub run_url: Option<String>,
+}
+
+impl VerifiedRun {
+    /// Describes the run of a plan. Its leg names its stack, so it counts even if no ID token names the run.
+    pub fn for_stack(origin: Option<&Origin>, leg: Option<String>) -> Self {
+        Self { leg, ..origin.map(|origin| origin.verified_run(None)).unwrap_or_default() }
+    }
 }
 
 impl Origin {
@@ -86,6 +97,7 @@ impl Origin {
             host,
             git_ref: git_ref.map(|name| one_line(&name, MAX_CHARS)),
             commit_url: commit.as_ref().map(|commit| commit_url(host, &repository_url, commit)),
+            deploys_other_commit: claims.event_name.as_deref() == Some("workflow_run"),
             run_url: run.as_ref().map(|run| format!("{repository_url}/{runs}/{run}")),
             repository,
             repository_url,
@@ -119,8 +131,12 @@ impl Origin {
         }
     }
 
+    pub fn deployed_commit(&self) -> Option<&str> {
+        self.commit.as_deref().filter(|_| !self.deploys_other_commit)
+    }
+
     pub fn short_commit(&self) -> Option<&str> {
-        self.commit.as_deref().map(short_commit)
+        self.deployed_commit().map(short_commit)
     }
 
     /// Returns the host's page of a commit in the same repository.
@@ -130,7 +146,7 @@ impl Origin {
 
     /// Returns the host's page of the commits since `earlier`, if that is another commit of the same repository.
     pub fn compare_url(&self, earlier: &Self) -> Option<String> {
-        let (from, to) = (earlier.commit.as_ref()?, self.commit.as_ref()?);
+        let (from, to) = (earlier.deployed_commit()?, self.deployed_commit()?);
         let path = match self.host {
             CodeHost::GitHub => "compare",
             CodeHost::GitLab => "-/compare",

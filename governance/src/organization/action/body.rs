@@ -38,7 +38,7 @@ pub struct ActionBody {
     /// Whether a freeze of the environment blocks it. Defaults to true.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub blocked_by_freeze: Option<bool>,
-    /// Whether a newer request for the same target replaces an older one. Defaults to false.
+    /// Whether a newer request for the same target replaces an older one. Defaults to false, except for `terraform.apply`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replaces_older: Option<bool>,
     /// A JSON Schema that payloads must match. To remove an action's schema, send `null`.
@@ -110,7 +110,7 @@ impl ActionBody {
                 targets: Cow::Owned(targets),
                 kind,
                 blocked_by_freeze: self.blocked_by_freeze.unwrap_or(true),
-                replaces_older: self.replaces_older.unwrap_or(false),
+                replaces_older: self.replaces_older.unwrap_or(key == "terraform.apply"),
                 words: None,
             },
             payload_schema,

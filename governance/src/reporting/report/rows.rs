@@ -113,7 +113,7 @@ impl RequestDetails {
             tickets: options.tickets.clone(),
             reason,
             artifact: options.artifact.clone(),
-            commit: evidence.origin.as_ref().and_then(|origin| origin.commit.clone()),
+            commit: evidence.origin.as_ref().and_then(|origin| origin.deployed_commit()).map(str::to_owned),
             observed: observed.iter().map(|policy| policy.name.clone()).collect(),
             credentials: None,
         }

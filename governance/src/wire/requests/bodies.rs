@@ -47,7 +47,7 @@ pub struct OpenBody {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub not_after: Option<String>,
     /// What is released, such as an image's digest or a commit, for policies with `requireSuccessIn`. Defaults to the
-    /// request's digest.
+    /// request's digest, without `command`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub artifact: Option<String>,
     /// A ticket such as `CHG-1234`, or several separated by commas. Without it, policies look in the reason.
@@ -55,9 +55,15 @@ pub struct OpenBody {
     pub ticket: Option<String>,
     /// For a deployment by a job with an ID token: the output of `git cat-file --batch` in base64, for the job's commit,
     /// its first parents, and each merge's second parent. At most 200 objects and 512 KiB. Commits that can't be proved
-    /// are ignored. They aren't part of what an idempotency key stands for.
+    /// are ignored. An empty text says that the job deploys another commit than its ID token names. They aren't part of
+    /// what an idempotency key stands for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub commits: Option<String>,
+    /// The program and the arguments that you will run. They become `bound.command`, but policies with
+    /// `requireSuccessIn` don't compare them. They're ignored if an executor or Countersign runs the request.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(required = false))]
+    pub command: Vec<String>,
 }
 
 impl OpenBody {

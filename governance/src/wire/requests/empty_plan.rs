@@ -28,7 +28,7 @@ impl EmptyPlanBody {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct EmptyPlanView {
-    /// The request that records the plan. Absent unless the caller is a job whose ID token names its ref and run.
+    /// The request that records the plan. Without an ID token, it's absent unless the plan has cancelled a request.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request: Option<RequestRef>,
     /// The requests of earlier runs that this call has cancelled.

@@ -90,6 +90,7 @@ impl World {
             admission: None,
             verified_run: Default::default(),
             secret: None,
+            content_digest: None,
             awaited_session: None,
         }
     }

@@ -19,8 +19,8 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 /// Record an empty plan
 ///
 /// Says that a job's plan has no changes. From a job with an ID token, this cancels the pending and approved requests of
-/// earlier runs with the same repository, ref, action, target and leg. From other callers, it changes nothing. It asks
-/// no one and runs nothing, and you can safely repeat it. Needs `requests.open`.
+/// earlier runs with the same repository, ref, action, target and leg. Without ID tokens, it cancels your own plans
+/// with that action, target and leg. It asks no one and runs nothing, and you can safely repeat it. Needs `requests.open`.
 #[utoipa::path(post, path = "/empty-plans", tag = "Requests",
     responses((status = 200, description = "The record, and the requests that it cancelled", body = EmptyPlanView)))]
 async fn record_empty_plan(

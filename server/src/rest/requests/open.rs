@@ -30,7 +30,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 #[allow(dead_code, reason = "only its description is used")]
 struct JobHeaders {
     /// The leg of a matrix, such as `eu`, in at most 200 ASCII characters. A release is never compared with a deployment
-    /// of another leg. Jobs with ID tokens and different legs don't supersede each other's requests.
+    /// of another leg. Plans, and the requests of jobs with ID tokens, don't supersede those of another leg.
     #[param(rename = "Countersign-Leg")]
     leg: Option<String>,
     /// The author of the job's commit, as in `triggeredBy`. If a bot that its trusted pipeline lists started the job, this

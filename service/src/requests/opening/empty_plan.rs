@@ -9,11 +9,12 @@ use crate::store::{Reader, Tx};
 use crate::{Caller, Error, System, secret};
 use governance::delivery::pipelines::VerifiedJob;
 use governance::request::{Request, RequestInput};
+use governance::timing::superseding::VerifiedRun;
 use governance::wire::requests::{EmptyPlanBody, EmptyPlanView, RequestRef, check_text};
 use governance::{Action, Executor, Facts, Permission, Target, Timestamp};
 
-/// Needs `requests.open`. `token_secret` is the secret that authenticated the caller. Nothing changes unless a job got
-/// it for its ID token. A repeat from the same run records nothing new.
+/// Needs `requests.open`. `token_secret` is the secret that authenticated the caller. A repeat from the same run records
+/// nothing new. Without an ID token, the plan is recorded only if it cancels a request.
 #[operation]
 pub async fn record_empty_plan(
     system: &System,
@@ -33,22 +34,32 @@ pub async fn record_empty_plan(
 
     let mut view = EmptyPlanView::default();
     let origin = job.as_ref().and_then(|job| job.origin.clone());
-    let Some(origin) = origin.filter(|origin| origin.rank().is_some()) else { return Ok(view) };
-    let mut verified_run = origin.verified_run(leg.map(str::to_owned));
-    verified_run.is_empty_plan = true;
-    view.request = plans::find_record(&tx, organization, action, target, &verified_run).await?;
+    let verified_run =
+        VerifiedRun { is_empty_plan: true, ..VerifiedRun::for_stack(origin.as_ref(), leg.map(str::to_owned)) };
+    let has_run = verified_run.rank.is_some();
+    if has_run {
+        view.request = plans::find_record(&tx, organization, action, target, &verified_run).await?;
+    }
     if view.request.is_some() {
         return Ok(view);
     }
 
     let now = system.now();
-    let mut input = record_input(&tx, system, caller, job.as_ref(), action, target, &facts).await?;
-    input.reason = reason;
-    input.verified_run = verified_run;
-    let outcome = Request::open_empty_plan(input, &facts, now)?.with_origin(Some(origin));
-    let plan = requests::insert(&tx, organization, &outcome, None, None, &facts).await?;
-    view.request = Some(RequestRef { id: plan.request.id, number: plan.request.number });
-    view.cancelled = cancel_earlier_runs(&tx, &plan, &facts, now).await?;
+    let input = record_input(&tx, system, caller, job.as_ref(), action, target, &facts).await?;
+    let outcome = Request::open_empty_plan(RequestInput { reason, verified_run, ..input }, &facts, now)?;
+    let outdated = load_outdated(&tx, caller, &outcome.request, now).await?;
+    if !has_run && outdated.is_empty() {
+        return Ok(view);
+    }
+
+    let plan = requests::insert(&tx, organization, &outcome.with_origin(origin), None, None, &facts).await?.request;
+    view.request = Some(RequestRef { id: plan.id, number: plan.number });
+    for earlier in outdated {
+        if let Some(outcome) = earlier.request.clone().cancel_for(&plan, now) {
+            requests::record(&tx, &earlier, &outcome, &facts).await?;
+            view.cancelled.push(RequestRef { id: earlier.request.id, number: earlier.request.number });
+        }
+    }
     tx.commit().await?;
     Ok(view)
 }
@@ -85,23 +96,24 @@ pub(super) fn resolve(body: &EmptyPlanBody, facts: &Facts) -> Result<(Action, Ta
     Ok((action, target))
 }
 
-async fn cancel_earlier_runs(
-    tx: &Tx,
-    plan: &LoadedRequest,
-    facts: &Facts,
-    now: Timestamp,
-) -> Result<Vec<RequestRef>, Error> {
-    let newest = plan.request.contender(now);
-    let mut cancelled = Vec::new();
-    for other in plans::open_on_target(tx, plan, now).await? {
-        if !newest.is_later_result_of_stack(&other) {
+/// Loads the open requests of the stack's earlier runs. Without proof of order, those are the caller's own plans.
+async fn load_outdated(tx: &Tx, caller: &Caller, plan: &Request, now: Timestamp) -> Result<Vec<LoadedRequest>, Error> {
+    let newest = plan.contender(now);
+    let mut outdated = Vec::new();
+    for mut other in plans::open_on_target(tx, caller.organization, plan, now).await? {
+        // A plan without a leg can be of any stack.
+        if other.verified_run.leg.is_some() && other.verified_run.leg != newest.verified_run.leg
+            || !other.state.is_open()
+        {
             continue;
         }
-        let earlier = requests::load_for_update(tx, Reader::system(plan.organization), other.id, now).await?;
-        if let Some(outcome) = earlier.request.clone().cancel_for(&plan.request, now) {
-            requests::record(tx, &earlier, &outcome, facts).await?;
-            cancelled.push(RequestRef { id: other.id, number: other.number });
+        let earlier = requests::load_for_update(tx, Reader::system(caller.organization), other.id, now).await?;
+        // A request that ranks by its opening has opened before the plan, too.
+        other.verified_run.rank = earlier.hints.origin()?.and_then(|origin| origin.rank());
+        let is_own = earlier.request.opener().member_id() == Some(caller.member);
+        if newest.is_later_result_of_stack(&other) || is_own && newest.follows_plan_without_proof(&other) {
+            outdated.push(earlier);
         }
     }
-    Ok(cancelled)
+    Ok(outdated)
 }

@@ -37,6 +37,8 @@ pub(crate) struct NewRequest {
     /// The dangers that its doubt can't concern.
     pub ruled_out: Dangers,
     pub bound: BoundInputs,
+    /// See [`Request::content_digest`].
+    pub content_digest: Option<Digest>,
     pub options: RequestOptions,
     /// The earlier request that this one resubmits.
     pub resubmission_of: Option<Box<Request>>,
@@ -64,6 +66,7 @@ impl NewRequest {
             summary: None,
             ruled_out: Dangers::NONE,
             bound: BoundInputs::default(),
+            content_digest: None,
             options: RequestOptions::default(),
             resubmission_of: None,
             triggered_by: None,
@@ -90,6 +93,7 @@ impl NewRequest {
             triggered_by: people.triggered_by.clone(),
             reason: self.reason.clone(),
             digest: self.bound.digest_with(payload::digest(self.payload.as_ref())),
+            content_digest: self.content_digest,
             resubmission_of: self.resubmission_of.as_ref().map(|earlier| (earlier.id, earlier.number)),
             options: self.options.clone(),
             assessment: None,
@@ -122,11 +126,11 @@ impl NewRequest {
     /// Returns the job's run, with its plan if it has one.
     fn verified_run(&self, digest: Digest, summary: Option<&ChangeSummary>) -> VerifiedRun {
         let origin = self.job.as_ref().and_then(|job| job.origin.as_ref());
-        let mut verified_run = origin.map(|origin| origin.verified_run(self.leg.clone())).unwrap_or_default();
-        if verified_run.rank.is_some() && is_plan(self.action, summary.map(|summary| summary.format)) {
-            verified_run.plan = Some(self.payload.as_ref().map_or(digest, plan_digest));
+        if !is_plan(self.action, summary.map(|summary| summary.format)) {
+            return origin.map(|origin| origin.verified_run(self.leg.clone())).unwrap_or_default();
         }
-        verified_run
+        let plan = self.payload.as_ref().map_or(digest, plan_digest);
+        VerifiedRun { plan: Some(plan), ..VerifiedRun::for_stack(origin, self.leg.clone()) }
     }
 }
 

@@ -7,7 +7,7 @@ use super::new_request::open_in_transaction;
 use super::refused_plan;
 use super::summarize::{PayloadReading, summarize};
 use super::superseding::gives_way_to_rollback;
-use super::validate::{check_bound_inputs, validate};
+use super::validate::{bind_inputs, validate};
 use crate::requests::reading::comparison::{self, EarlyComparison};
 use crate::requests::reading::context::load_stored_context;
 use crate::requests::reading::view::ViewContext;
@@ -40,8 +40,8 @@ pub struct OpenedRequest {
 #[derive(Clone, Debug)]
 pub struct Submission {
     pub body: OpenBody,
-    /// The leg of a matrix, such as a region. A release is compared only with earlier ones of its leg. Requests
-    /// stay apart if they have verified runs and different legs.
+    /// The leg of a matrix, such as a region. A release is compared only with earlier ones of its leg. Plans, and
+    /// requests with verified runs, stay apart if their legs differ.
     pub leg: Option<String>,
     /// The author of the job's commit, as in `triggeredBy`. Counts only if a listed bot started the job.
     pub commit_author: Option<String>,
@@ -85,6 +85,9 @@ pub async fn open(
     let mut job = load_job(system, caller, secret_hash.as_deref()).await?;
     if let Some(job) = &mut job {
         job.commit_author.clone_from(commit_author);
+        if let Some((origin, commits)) = job.origin.as_mut().zip(body.commits.as_ref()) {
+            origin.deploys_other_commit = commits.is_empty();
+        }
     }
     let (reading, job) = (reading.as_ref(), job.as_ref());
     let origin = job.and_then(|job| job.origin.as_ref());
@@ -164,8 +167,8 @@ async fn try_open(call: OpenCall<'_>, payload: &CheckedPayload) -> Result<Result
     if schema != payload.schema.as_deref() {
         return Ok(Err(SchemaChanged(schema.map(str::to_owned))));
     }
-    let new = validate(&tx, call, payload.result.clone(), &facts).await?;
-    check_bound_inputs(&tx, caller, &new, &facts).await?;
+    let mut new = validate(&tx, call, payload.result.clone(), &facts).await?;
+    bind_inputs(&tx, caller, &mut new, &body.command, &facts).await?;
 
     // Requesting an action that Countersign runs needs the same permissions as making the change directly.
     let supplied = supplied_permission(&caller.actor(), new.action, &[new.target], &facts, system.now());

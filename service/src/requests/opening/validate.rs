@@ -7,6 +7,7 @@ use crate::store::outgoing::executors;
 use crate::store::{Tx, requests};
 use crate::{Caller, Error, System};
 use governance::ids::BreakGlassSessionId;
+use governance::payloads::payload;
 use governance::request::Access;
 use governance::timing::options::RequestOptions;
 use governance::wire::requests::check_text;
@@ -148,18 +149,31 @@ fn check_access(access: &Access, action: Option<Action>, system: &System) -> Res
     Ok(())
 }
 
-/// Rejects bound inputs unless the caller runs the request, because only the caller can verify them before the run.
-pub(super) async fn check_bound_inputs(tx: &Tx, caller: &Caller, new: &NewRequest, facts: &Facts) -> Result<(), Error> {
-    if new.bound.is_empty() {
+/// Adds `command` to the bound inputs. Only the caller can verify those before the run, so the caller must run it.
+pub(super) async fn bind_inputs(
+    tx: &Tx,
+    caller: &Caller,
+    new: &mut NewRequest,
+    command: &[String],
+    facts: &Facts,
+) -> Result<(), Error> {
+    if new.bound.is_empty() && command.is_empty() {
         return Ok(());
     }
-    new.bound.check()?;
     let executors = executors::list(tx, caller.organization).await?;
     let is_access = new.payload.as_ref().and_then(Access::from_payload).is_some();
     let has_executor =
         !is_access && executors::find_for_action(&executors, new.action, &new.target, &facts.resources).is_some();
     if has_executor || new.action.executor() == Executor::Countersign {
-        return Err(Error::field("bound", t!(requests.bound_needs_caller)));
+        return if new.bound.is_empty() { Ok(()) } else { Err(Error::field("bound", t!(requests.bound_needs_caller))) };
     }
-    Ok(())
+
+    if !command.is_empty() {
+        if !new.bound.command.is_empty() {
+            return Err(Error::field("command", t!(requests.command_given_twice)));
+        }
+        new.content_digest = Some(new.bound.digest_with(payload::digest(new.payload.as_ref())));
+        new.bound.command = command.to_vec();
+    }
+    Ok(new.bound.check()?)
 }

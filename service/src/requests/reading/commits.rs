@@ -10,7 +10,7 @@ use governance::{Action, Facts, Request, Timestamp};
 
 /// Returns the commit of a deployment's job. Other requests list no commits.
 pub(super) fn job_commit(action: Action, origin: Option<&Origin>) -> Option<&str> {
-    if action == Action::ReleaseDeploy { origin?.commit.as_deref() } else { None }
+    if action == Action::ReleaseDeploy { origin?.deployed_commit() } else { None }
 }
 
 /// Stores the commits of a request that was just inserted.

@@ -61,6 +61,11 @@ fn artifact_column() -> Expr {
     Expr::cust("COALESCE(artifact, digest)")
 }
 
+/// The SQL for the artifact that a request names.
+pub(super) fn named_artifact() -> Expr {
+    Expr::cust("NULLIF(requests.artifact, requests.content_digest)")
+}
+
 fn in_environment(environment: EnvironmentId, actions: &[Action]) -> Select<rows::Entity> {
     let keys = actions.iter().map(Action::key);
     rows::Entity::find().select_only().filter(C::EnvironmentId.eq(environment.0)).filter(C::Action.is_in(keys))

@@ -3,15 +3,13 @@
 
 use crate::store::Tx;
 use crate::store::database::json;
-use crate::store::entities::request_origins;
 use crate::store::entities::requests::{Column as C, Entity, Model};
 use crate::{Error, OrInternal};
 use governance::Timestamp;
-use governance::delivery::pipelines::Origin;
 use governance::ids::{OrganizationId, RequestId};
 use governance::request::State;
 use governance::timing::superseding::{Contender, RunRank, VerifiedRun};
-use sea_orm::sea_query::{Expr, JoinType, Query};
+use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{
     ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, FromQueryResult, QueryFilter, QueryResult, QuerySelect,
     QueryTrait, Select,
@@ -68,7 +66,7 @@ pub(super) fn with_rival(id: RequestId, condition: Expr) -> Expr {
 
 /// Matches the rows of `requests` that are neither parts of one release with this request, nor other legs.
 pub(super) fn is_not_apart_from(id: RequestId) -> Expr {
-    C::Run.is_null().or(with_rival(id, Expr::cust(IS_APART)).not())
+    C::Run.is_null().and(C::Leg.is_null()).or(with_rival(id, Expr::cust(IS_APART)).not())
 }
 
 /// Starts a query of an organization's requests, whose rows [`from_row`] reads.
@@ -84,22 +82,6 @@ pub fn select(organization: OrganizationId) -> Select<Entity> {
 /// Runs a query from [`select`].
 pub async fn fetch(tx: &Tx, query: Select<Entity>, now: Timestamp) -> Result<Vec<Contender>, Error> {
     tx.query_all(&query.into_query()).await?.iter().map(|row| from_row(row, now)).collect()
-}
-
-/// Like [`fetch`], for the requests that have an origin, each with it.
-pub(super) async fn fetch_with_origins(
-    tx: &Tx,
-    query: Select<Entity>,
-    now: Timestamp,
-) -> Result<Vec<(Contender, Origin)>, Error> {
-    let origin = Entity::belongs_to(request_origins::Entity).from(C::Id).to(request_origins::Column::RequestId);
-    let query = query.column(request_origins::Column::Origin).join(JoinType::InnerJoin, origin.into());
-    let mut found = Vec::new();
-    for row in tx.query_all(&query.into_query()).await? {
-        let origin: String = row.try_get_by("origin")?;
-        found.push((from_row(&row, now)?, json::deserialize(&origin)?));
-    }
-    Ok(found)
 }
 
 pub(super) fn from_row(row: &QueryResult, now: Timestamp) -> Result<Contender, Error> {

@@ -40,7 +40,8 @@ pub(crate) async fn latest(
         let query = events::Entity::find()
             .select_only()
             .columns([E::EnvironmentId, E::At])
-            .columns([R::Id, R::Number, R::Artifact])
+            .columns([R::Id, R::Number])
+            .expr(super::artifacts::named_artifact())
             .join(JoinType::InnerJoin, request.into())
             .filter(E::Id.in_subquery(newest.into_query()));
         let mut rows: Vec<(Uuid, Timestamp, Uuid, i64, Option<String>)> = query.into_tuple().all(&**tx).await?;

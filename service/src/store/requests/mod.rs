@@ -310,6 +310,7 @@ fn parse_row(row: requests::Model, related: RequestRelations) -> Result<Request,
         verified_run,
         queue_position: QueuePosition::default(),
         secret: row.secret_id.map(Into::into),
+        content_digest: row.content_digest.map(|digest| digest.parse()).transpose().or_internal()?,
         awaited_session: row.awaited_session_id.map(BreakGlassSessionId),
         outage_record: row.outage_record_id.map(RequestId),
     })
@@ -335,6 +336,7 @@ pub async fn insert(
     let request = &outcome.request;
     let has_own_definition = Definition::for_built_in(request.action).is_none() || request.is_access();
     let verified_run = &request.verified_run;
+    let content_digest = request.content_digest.map(|digest| digest.to_string());
     let basis = if verified_run.is_record() { None } else { request_history::basis(request, facts) };
     let overtaken_by = request.overtaken_by();
     let row = requests::ActiveModel {
@@ -373,7 +375,8 @@ pub async fn insert(
         assessment: Set(Some(json::serialize(&request.assessment)?)),
         admission: Set(request.admission.as_ref().map(json::serialize).transpose()?),
         options: Set((!request.options.is_empty()).then(|| json::serialize(&request.options)).transpose()?),
-        artifact: Set(request.options.artifact.clone()),
+        artifact: Set(request.options.artifact.clone().or(content_digest.clone())),
+        content_digest: Set(content_digest),
         tickets: Set(Some(request.options.tickets.join(" ")).filter(|tickets| !tickets.is_empty())),
         wait_state: Set(None),
         wake_at: Set(request.next_wait_check(facts, request.opened_at)),

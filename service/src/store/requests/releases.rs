@@ -192,7 +192,8 @@ pub(crate) async fn labels(tx: &Tx, ids: &[RequestId]) -> Result<BTreeMap<Reques
     for ids in ids.chunks(MAX_IDS_PER_QUERY) {
         let query = requests::Entity::find()
             .select_only()
-            .columns([R::Id, R::Number, R::Reason, R::Artifact, R::Leg, R::ProjectId])
+            .columns([R::Id, R::Number, R::Reason, R::Leg, R::ProjectId])
+            .expr_as(super::artifacts::named_artifact(), "artifact")
             .expr_as(Expr::cust(COUNTS_AS), "action")
             .expr_as(Expr::exists(payload.clone()), "has_payload")
             .columns([S::Images, S::Outline])

@@ -90,8 +90,9 @@ pub(crate) async fn with_newer_run(tx: &Tx, mut loaded: LoadedRequest, now: Time
     }
     // At an executor, a rollback can go before a release that needed no approval.
     let cutoff = loaded.request.cutoff(hints.has_waited || hints.has_execution);
+    let has_later_run = hints.has_later_run || loaded.request.verified_run.plan.is_some();
     loaded.request.ran_since = match cutoff {
-        Some(cutoff) if cutoff.since.is_some() || hints.has_later_run || loaded.request.outage_record.is_some() => {
+        Some(cutoff) if cutoff.since.is_some() || has_later_run || loaded.request.outage_record.is_some() => {
             superseding::find_newer_run(tx, loaded.organization, &loaded.request, cutoff, now).await?
         }
         _ => None,

@@ -228,3 +228,19 @@ async fn email_and_chat_show_five_commits_as_text() {
     let blocks = serde_json::from_str::<serde_json::Value>(&chat).unwrap();
     assert!(!blocks["text"].as_str().unwrap().contains("Tell"), "one line has no room for commits: {chat}");
 }
+
+#[tokio::test]
+async fn job_that_deployed_another_commit_than_its_tokens_starts_no_list() {
+    for (event, commits) in [("workflow_run", None), ("push", Some(String::new()))] {
+        let repository = Repository::new().await;
+        repository.commit(&["Built", "Pushed meanwhile"]);
+        let head = String::from_utf8(repository.shell("git rev-parse HEAD")).unwrap();
+        let mut first = release("1");
+        first.body.commits = commits;
+        let job = repository.scene.start_job(json!({ "sha": head.trim(), "event_name": event })).await;
+        repository.scene.ship(&job.submit(first).await.unwrap()).await;
+
+        repository.commit(&["Next"]);
+        assert_eq!(repository.titles(&repository.open(2, release("2")).await).await, None, "{event}");
+    }
+}

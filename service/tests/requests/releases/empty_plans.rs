@@ -88,7 +88,7 @@ async fn other_stacks_targets_refs_and_callers_and_later_runs_keep_their_request
 }
 
 #[tokio::test]
-async fn only_a_verified_job_with_access_cancels_anything() {
+async fn only_a_verified_job_with_access_cancels_the_plans_of_others() {
     let scene = with_terraform().await;
     let system = scene.system();
     let pending = scene.submit_in_run(1, app()).await;

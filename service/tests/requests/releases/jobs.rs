@@ -23,7 +23,8 @@ impl Releases {
         let account =
             body(json!({ "name": "Deployments", "scopes": ["requests.open", "requests.read", "requests.claim"] }));
         let account = service_accounts::create(system, &cast.di, account, &[], None).await.unwrap();
-        let pipeline = body(json!({ "host": "github", "branch": "", "repository": "acme/shop" }));
+        let pipeline =
+            body(json!({ "host": "github", "branch": "", "repository": "acme/shop", "allowOutsideEvents": true }));
         service_accounts::trust(system, &cast.di, account.id.into(), pipeline, None).await.unwrap();
         for (member, name) in [(&cast.cy, "octocat"), (&cast.bo, "hubot")] {
             code_hosts::set(system, member, &body(json!({ "github": name }))).await.unwrap();

@@ -15,6 +15,7 @@ mod order;
 mod order_property;
 mod origin;
 mod overtaking;
+mod plans_without_proof;
 mod rejections;
 mod reruns;
 mod rollbacks;

@@ -11,7 +11,7 @@ pub(super) async fn with_terraform() -> Releases {
     let scene = Releases::new().await.at_github().await;
     let system = scene.system();
     let admin = &scene.cast.di;
-    let action = json!({ "key": "terraform.apply", "replacesOlder": true, "targets": ["environment", "project"] });
+    let action = json!({ "key": "terraform.apply", "targets": ["environment", "project"] });
     actions::create(system, admin, &body(action)).await.unwrap();
     let policy = json!({ "name": "Plans", "scope": "project", "actions": ["terraform.apply"] });
     policies::create(system, admin, &body(policy), None).await.unwrap();
@@ -88,12 +88,4 @@ async fn another_stacks_run_outdates_no_approval() {
         run(scene.system(), &job.caller, newer.id, "succeeded").await;
         assert_eq!(show(&scene, &older).await.blocked_by.is_empty(), can_run);
     }
-}
-
-#[tokio::test]
-async fn leg_without_an_id_token_keeps_nothing_apart() {
-    let scene = with_terraform().await;
-    let older = scene.start_job(json!({})).await.submit(plan(&production(), Some("network"))).await.unwrap();
-    requests::open(scene.system(), &scene.cast.el, plan(&production(), Some("app")), None).await.unwrap();
-    assert!(show(&scene, &older).await.superseded_by.is_some());
 }

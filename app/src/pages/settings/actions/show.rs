@@ -150,7 +150,7 @@ fn pipeline_example(action: &ActionView) -> impl IntoView + use<> {
     };
     let payload = if action.payload_schema.is_some() { "payload.json" } else { "change.txt" };
     let text = format!(
-        "countersign run --action {}{target} \\\n  --reason 'Why' --payload {payload} --bind-command -- ./run.sh {payload}",
+        "countersign run --action {}{target} \\\n  --reason 'Why' --payload {payload} -- ./run.sh {payload}",
         action.key
     );
     let command = text.clone();

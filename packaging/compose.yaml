@@ -11,6 +11,8 @@ services:
     ports: ["127.0.0.1:3000:3000"]
     environment:
       DATABASE_URL: postgres://countersign@/countersign?host=/var/run/postgresql
+      # Encrypts stored secrets. Keep a copy apart from your backups.
+      COUNTERSIGN_SECRETS_KEY: ${COUNTERSIGN_SECRETS_KEY:?Put a key from openssl rand -hex 32 into the file .env}
       # The address that people open. Add other settings here.
       COUNTERSIGN_PUBLIC_URL: http://127.0.0.1:3000
     volumes: [socket:/var/run/postgresql]

@@ -58,6 +58,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
   const folder = await mkdtemp(join(tmpdir(), "countersign-end2end-"));
   const env: NodeJS.ProcessEnv = { ...process.env, DATABASE_URL: `sqlite://${folder}/test.db`, ...options.env };
   // Copy a migrated database, because migrating takes much of a short test's time. First-start and demo tests still migrate.
+  if (env.DATABASE_URL?.startsWith("postgres") && !env.COUNTERSIGN_SECRETS_KEY_FILE) env.COUNTERSIGN_SECRETS_KEY = "7".repeat(64);
   const migrated = process.env.COUNTERSIGN_MIGRATED;
   if (migrated && options.env.COUNTERSIGN_BOOTSTRAP_ORGANIZATION) await copyFile(migrated, join(folder, "test.db"));
   let output = "";

@@ -2,6 +2,7 @@
 publicUrl: ""
 
 # A Secret whose keys are settings. It needs DATABASE_URL: postgres://USER:PASSWORD@HOST/DATABASE
+# It also needs COUNTERSIGN_SECRETS_KEY, unless you set secretsKey. To make one, run: openssl rand -hex 32
 # Put other secret settings there too, such as COUNTERSIGN_SMTP_URL. Required.
 secret: ""
 
@@ -13,7 +14,7 @@ settings: {}
 # A Secret whose keys are mounted as files in /etc/countersign, such as the audit log's signing key.
 files: ""
 
-# The key in that Secret with the file that encrypts stored secrets. To make one, run: openssl rand -hex 32
+# The key in that Secret with the file that encrypts stored secrets, in place of COUNTERSIGN_SECRETS_KEY.
 secretsKey: ""
 
 # The key in that Secret with the file that signs the tokens of approved jobs. To make one, run: openssl genpkey -algorithm RSA

@@ -3,8 +3,15 @@
 use clap::{Arg, Command};
 
 /// The settings of every command that opens, and so can migrate, the database.
-const FOR_OPENING: &[&str] =
-    &["database_url", "database_connections", "skip_migration_backup", "audit_key_file", "secrets_key_file", "log"];
+const FOR_OPENING: &[&str] = &[
+    "database_url",
+    "database_connections",
+    "skip_migration_backup",
+    "audit_key_file",
+    "secrets_key_file",
+    "secrets_key",
+    "log",
+];
 
 /// The starts of the names of the settings that `migrate` checks for the server.
 const CHECKED: &[&str] = &["smtp_", "mail_", "oidc_", "disable_passwords", "issuer_key_file", "webhook_proxy"];
@@ -17,8 +24,7 @@ fn is_used(command: &str, setting: &str) -> bool {
             .iter()
             .any(|start| setting.starts_with(start)),
         "health" => setting == "listen",
-        "backup" => setting == "database_url",
-        "restore" => ["database_url", "secrets_key_file"].contains(&setting),
+        "backup" | "restore" => ["database_url", "secrets_key_file", "secrets_key"].contains(&setting),
         "admin" | "audit" => false,
         "setup-link" | "organization" | "password-link" | "login-link" => {
             FOR_OPENING.contains(&setting) || ["listen", "public_url", "disable_passwords"].contains(&setting)

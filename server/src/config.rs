@@ -186,6 +186,9 @@ pub struct Config {
     #[arg(long, env = "COUNTERSIGN_SECRETS_KEY_FILE", global = true)]
     #[arg(help = t!(help.secrets_key_file))]
     pub secrets_key_file: Option<PathBuf>,
+    #[arg(long, env = "COUNTERSIGN_SECRETS_KEY", hide_env_values = true, global = true)]
+    #[arg(help = t!(help.secrets_key))]
+    pub secrets_key: Option<SecretString>,
     #[arg(long, env = "COUNTERSIGN_ISSUER_KEY_FILE", global = true)]
     #[arg(help = t!(help.issuer_key_file))]
     pub issuer_key_file: Option<PathBuf>,

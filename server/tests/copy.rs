@@ -18,7 +18,7 @@ fn sqlite_url(folder: &Path, name: &str) -> String {
 }
 
 async fn copy(from: &str, to: &str) -> Result<(), CommandError> {
-    commands::run(Cli::parse_from(["server", "--database-url", from, "copy", "--to", to])).await
+    commands::run(Cli::parse_from(["server", "--database-url", from, "--secrets-key=none", "copy", "--to", to])).await
 }
 
 /// Adds a custom action and a request for it, which the first release didn't support.
@@ -43,7 +43,7 @@ async fn round_trip_through_another_database_preserves_every_row() {
     let (folder, there) = (first_release_folder(), Database::empty().await);
     let folder = folder.path();
     let (first, back) = (sqlite_url(folder, "data/countersign.db"), sqlite_url(folder, "back.db"));
-    run(folder, &["migrate"]).await.unwrap();
+    run(folder, &["migrate", "--secrets-key=none"]).await.unwrap();
     define_action(&first).await;
     copy(&first, &there.url).await.unwrap();
     copy(&there.url, &back).await.unwrap();
@@ -118,7 +118,7 @@ async fn tampered_audit_log_does_not_prevent_copying() {
 #[tokio::test]
 async fn copy_accepts_a_target_that_was_started_but_not_set_up() {
     let (folder, there) = (first_release_folder(), Database::empty().await);
-    let start = ["server", "--database-url", &there.url, "admin", "setup-link"];
+    let start = ["server", "--database-url", &there.url, "--secrets-key=none", "admin", "setup-link"];
     commands::run(Cli::parse_from(start)).await.unwrap();
     copy(&sqlite_url(folder.path(), "data/countersign.db"), &there.url).await.unwrap();
 }
@@ -130,7 +130,7 @@ async fn copy_refuses_a_source_that_is_missing_or_in_use() {
     let (first, second) = (sqlite_url(folder, "data/countersign.db"), sqlite_url(folder, "second.db"));
     let no = copy(&first, &second).await.unwrap_err().to_string();
     assert!(no.starts_with("No database found at"), "{no}");
-    run(folder, &["migrate"]).await.unwrap();
+    run(folder, &["migrate", "--secrets-key=none"]).await.unwrap();
     let _server = database::acquire_lock(&first, database::DatabaseLockMode::Shared).unwrap();
     let no = copy(&first, &second).await.unwrap_err().to_string();
     assert!(no.contains("Stop it first"), "{no}");

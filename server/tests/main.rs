@@ -36,6 +36,7 @@ mod restores;
 mod sessions;
 mod single_sign_on;
 mod site;
+mod stored_secrets;
 mod unsent_forms;
 mod upgrades;
 mod web;

@@ -361,7 +361,7 @@ async fn missing_or_wrong_key_for_secrets_stops_the_start_until_it_is_back_or_gi
     let (first, second) = ("a".repeat(64), "b".repeat(64));
     with_key(&first, &["migrate"]).await.unwrap();
     for (error, advice) in [
-        (run(folder, &["migrate"]).await, "Set COUNTERSIGN_SECRETS_KEY_FILE"),
+        (run(folder, &["migrate"]).await, "data/secrets.key is missing"),
         (with_key(&second, &["migrate"]).await, "Add the earlier key"),
         (with_key("hunter2", &["migrate"]).await, "line 1 must be a key of 64"),
     ] {

@@ -5,6 +5,7 @@ use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
 use reqwest::{Client, Method, Response, header, redirect};
+use sea_orm::prelude::Uuid;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
@@ -15,8 +16,8 @@ pub struct ServerProcess {
     process: Child,
     pub url: String,
     client: Client,
-    cookie: String,
-    _folder: TempDir,
+    pub cookie: String,
+    pub folder: TempDir,
 }
 
 impl Drop for ServerProcess {
@@ -38,7 +39,7 @@ impl ServerProcess {
         let url = lines.find_map(|line| Some(line[line.find("http://127.0.0.1")?..].to_owned())).unwrap();
         let _ = rustls::crypto::ring::default_provider().install_default();
         let client = Client::builder().no_proxy().redirect(redirect::Policy::none()).build().unwrap();
-        let mut server = Self { process, url, client, cookie: String::new(), _folder: folder };
+        let mut server = Self { process, url, client, cookie: String::new(), folder };
         let login = json!({ "email": "di@example.com", "password": PASSWORD });
         let session = server.send(Method::POST, "/api/v1/session", &login).await;
         server.cookie = session.headers()[header::SET_COOKIE].to_str().unwrap().split(';').next().unwrap().to_owned();
@@ -47,6 +48,8 @@ impl ServerProcess {
 
     async fn send(&self, method: Method, path: &str, body: &Value) -> Response {
         let request = self.client.request(method, format!("{}{path}", self.url)).header(header::COOKIE, &self.cookie);
+        // A repeatable call also stores something about its answer.
+        let request = request.header("idempotency-key", Uuid::now_v7().to_string());
         request.header(header::CONTENT_TYPE, "application/json").body(body.to_string()).send().await.unwrap()
     }
 

@@ -22,7 +22,7 @@ fn database_in(folder: &Path) -> PathBuf {
     folder.join("data/countersign.db")
 }
 
-async fn count_rows(file: &Path, table: &str) -> i64 {
+pub async fn count_rows(file: &Path, table: &str) -> i64 {
     let connection = sea_orm::Database::connect(database::sqlite_url(file)).await.unwrap();
     let query = Statement::from_string(DatabaseBackend::Sqlite, format!("SELECT count(*) FROM {table}"));
     let count = connection.query_one_raw(query).await.unwrap().unwrap().try_get_by_index(0).unwrap();
@@ -42,7 +42,8 @@ async fn commands_that_need_data_create_no_database() {
 
     let empty = Database::empty().await;
     if empty.url.starts_with("postgres") {
-        let command = Cli::parse_from(["server", "--database-url", &empty.url, "admin", "record-restore"]);
+        let command =
+            Cli::parse_from(["server", "--database-url", &empty.url, "--secrets-key=none", "admin", "record-restore"]);
         assert!(commands::run(command).await.unwrap_err().to_string().starts_with("No database found at"));
     }
 }
@@ -61,7 +62,10 @@ async fn restore_reads_the_write_ahead_log_of_a_snapshot() {
         assert!(fs::copy(from, to).unwrap() > 0);
     }
     open.close().await.unwrap();
-    run(restored.path(), &["restore", snapshot.to_str().unwrap()]).await.unwrap();
+    let key = live.path().join("data/secrets.key");
+    run(restored.path(), &["restore", snapshot.to_str().unwrap(), "--secrets-key-file", key.to_str().unwrap()])
+        .await
+        .unwrap();
     assert_eq!(count_rows(&database_in(restored.path()), "organizations").await, 2);
 }
 
@@ -88,7 +92,7 @@ async fn backup_that_would_not_start_replaces_nothing() {
     run(other.path(), &["backup", backup.to_str().unwrap()]).await.unwrap();
     create_organization(own.path(), "Acme").await;
     let error = run(own.path(), &["restore", "--force", backup.to_str().unwrap()]).await.unwrap_err().to_string();
-    assert!(error.starts_with("Nothing was restored") && error.contains("COUNTERSIGN_SECRETS_KEY_FILE"), "{error}");
+    assert!(error.starts_with("Nothing was restored") && error.contains("Add the earlier key"), "{error}");
     assert_eq!(count_rows(&database_in(own.path()), "organizations").await, 1);
 }
 

@@ -5,7 +5,7 @@ WORKSPACE=(--workspace --exclude frontend --features app/ssr)
 # The modules of server/tests that also run on PostgreSQL.
 HTTP_TESTS_ON_POSTGRES=(
   # Stored data, outages, workers, races and strict input.
-  released copy upgrades operation outages outbox executors mails webhooks_http live sessions double_submit
+  released copy upgrades operation stored_secrets outages outbox executors mails webhooks_http live sessions double_submit
   rest::{idempotency,lists,long_poll,payloads,scim,statements,strictness}
   # These send statements that no test of `service` does. RUST_LOG=sql=trace shows a server's statements.
   base_path demo pipelines private_requests rest::{audit,break_glass,coverage,protection,targets} forms::{production,project_teams}
@@ -97,8 +97,8 @@ ensure_postgres() {
   migrate "$POSTGRES_URL/migrated"
 }
 
-# migrate URL: brings that database up to date.
+# migrate URL: brings that database up to date. Its copies must open with any key.
 migrate() {
   build_tests
-  DATABASE_URL="$1" step "Migrating a database for the tests" "$TEMP/release/server" migrate
+  DATABASE_URL="$1" COUNTERSIGN_SECRETS_KEY=none step "Migrating a database for the tests" "$TEMP/release/server" migrate
 }

@@ -4,7 +4,7 @@ use std::fs::OpenOptions;
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 
-use super::{CommandError, database, to_command_error};
+use super::{CommandError, database, secret_keys, to_command_error};
 use crate::config::Config;
 
 /// Writes a backup to `to`, which must not exist. Only the file's owner can read it, because it contains all data.
@@ -14,6 +14,7 @@ pub async fn run(config: &Config, to: &Path) -> Result<(), CommandError> {
     }
     write_backup(&config.database_url, to).await?;
     println!("{}", t!(commands.backup_saved, path = to.display()));
+    secret_keys::print_location(config);
     Ok(())
 }
 

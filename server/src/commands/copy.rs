@@ -3,7 +3,7 @@
 use service::copy;
 
 use super::database::{self, DatabaseLockMode};
-use super::{CommandError, to_command_error};
+use super::{CommandError, secret_keys, to_command_error};
 use crate::config::Config;
 
 /// Creates the tables in the database at `to`, and copies the configured database into it. Fails without copying if the
@@ -21,6 +21,7 @@ pub async fn run(config: &Config, to: &str) -> Result<(), CommandError> {
         target.close().await.map_err(to_command_error)?;
         let rows = copied.map_err(|error| t!(commands.nothing_copied, error = to_command_error(error)))?;
         println!("{}", t!(commands.copied, rows));
+        secret_keys::print_location(config);
         Ok(())
     })
     .await

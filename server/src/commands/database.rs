@@ -10,10 +10,10 @@ use governance::audit::SigningKey;
 use sea_orm_migration::sea_orm::sqlx::sqlite::SqliteConnectOptions;
 use service::audit::SigningKeyUnavailable;
 use service::clock::SystemClock;
-use service::secrets::{self, SecretKeys};
 use service::store::Store;
-use service::{System, audit, restores};
+use service::{System, audit, restores, secrets};
 
+use super::secret_keys::KeySource;
 use super::{CommandError, to_command_error, upgrade};
 use crate::config::Config;
 
@@ -38,16 +38,21 @@ pub fn sqlite_url(file: &Path) -> String {
 /// The first call generates the key that signs the audit log, unless the settings name a key file. An unavailable key
 /// is logged as an error, but doesn't stop the command.
 pub async fn open(config: &Config) -> Result<System, CommandError> {
-    check_secret_keys_before_upgrade(config).await?;
+    let keys = KeySource::from_config(config)?;
+    ensure_file_exists(&config.database_url)?;
+    // After the migration, a wrong key would leave no release that can start.
+    if keys.is_missing() || upgrade::find_earlier_release(&config.database_url).await?.is_some() {
+        keys.check(&config.database_url).await?;
+    }
     let system = open_unchecked(config).await?;
-    apply_secret_keys(config, &system).await?;
+    apply_secret_keys(&keys, &system).await?;
     if let Err(SigningKeyUnavailable(why)) = audit::try_signing_key(&system).await.map_err(to_command_error)? {
         tracing::error!(why, "the audit log isn't signed until its key is back");
     }
     if let Err(error) = audit::record_baselines(&system).await {
         error.log("failed to record the people and policies in the audit log. A worker retries");
     }
-    if restores::record_if_marked(&system).await.map_err(to_command_error)? {
+    if restores::record_if_restored(&system).await.map_err(to_command_error)? {
         tracing::warn!(
             "the database was restored from a backup. Earlier approvals are held until an admin confirms them"
         );
@@ -56,7 +61,7 @@ pub async fn open(config: &Config) -> Result<System, CommandError> {
 }
 
 /// Fails if the settings lack a key that the stored secrets need.
-pub(super) async fn apply_secret_keys(config: &Config, system: &System) -> Result<(), CommandError> {
+async fn apply_secret_keys(keys: &KeySource<'_>, system: &System) -> Result<(), CommandError> {
     match secrets::apply_keys(system).await {
         Ok(0) => {}
         Ok(count) => tracing::info!(
@@ -64,40 +69,20 @@ pub(super) async fn apply_secret_keys(config: &Config, system: &System) -> Resul
             encrypted = system.store.encrypts_secrets(),
             "rewrote the stored secrets for the current key"
         ),
-        Err(error) => return Err(explain_key_error(config, error)),
+        Err(error) => return Err(keys.explain(error)),
     }
     Ok(())
 }
 
-/// After the migration, a wrong key would leave no release that can start.
-async fn check_secret_keys_before_upgrade(config: &Config) -> Result<(), CommandError> {
-    let keys = config.secrets_key_file.as_deref().map(read_secret_keys).transpose()?;
-    ensure_file_exists(&config.database_url)?;
-    if upgrade::find_earlier_release(&config.database_url).await?.is_none() {
-        return Ok(());
-    }
-    let store = connect(&config.database_url).await?.with_secret_keys(keys.unwrap_or_default());
-    let checked = secrets::check_keys(&store).await;
-    store.close().await.map_err(to_command_error)?;
-    checked.map_err(|error| explain_key_error(config, error))
-}
-
-fn explain_key_error(config: &Config, error: service::Error) -> CommandError {
-    let service::Error::Conflict(what) = error else { return to_command_error(error) };
-    match &config.secrets_key_file {
-        None => t!(commands.secrets_key_missing, what).into(),
-        Some(file) => t!(commands.secrets_key_wrong, what, path = file.display()).into(),
-    }
-}
-
-/// Like [`open`], but reads and writes nothing after the migrations.
+/// Like [`open`], but reads and writes nothing after the migrations. The database must exist.
 pub(super) async fn open_unchecked(config: &Config) -> Result<System, CommandError> {
-    let keys = config.secrets_key_file.as_deref().map(read_secret_keys).transpose()?;
+    let keys = KeySource::from_config(config)?;
+    keys.create_if_missing()?;
+    let keys = keys.read()?;
     let audit_key = config.audit_key_file.as_deref().map(read_audit_key);
-    ensure_file_exists(&config.database_url)?;
     upgrade::run(config).await?;
     let store = Store::connect_with_limit(&config.database_url, config.database_connections).await;
-    let store = store.map_err(cannot_open)?.with_secret_keys(keys.unwrap_or_default());
+    let store = store.map_err(cannot_open)?.with_secret_keys(keys);
     let system = System::new(store, Arc::new(SystemClock), &config.public_url());
     let mut system = system.with_egress(config.webhook_networks.clone()).with_memory(config.memory_mib);
     if let Some(per_minute) = NonZeroU32::new(config.token_requests_per_minute) {
@@ -160,12 +145,6 @@ pub(super) fn describe(url: &str) -> String {
         Some(path) => std::path::absolute(&path).unwrap_or(path).display().to_string(),
         None => migration::describe_postgres(url),
     }
-}
-
-fn read_secret_keys(file: &Path) -> Result<SecretKeys, CommandError> {
-    let text = std::fs::read_to_string(file).map_err(|error| error.to_string());
-    let keys = text.and_then(|text| SecretKeys::parse(&text.into()));
-    keys.map_err(|why| t!(commands.secrets_key_unusable, path = file.display(), why).into())
 }
 
 /// Only logs an error, because approvals go on while the key is lost.

@@ -10,6 +10,7 @@ mod demo;
 mod health;
 mod issuer;
 mod restore;
+mod secret_keys;
 mod serve;
 mod settings;
 mod upgrade;

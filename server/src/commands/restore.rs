@@ -14,6 +14,7 @@ use service::clock::{Clock, SystemClock};
 use service::store::Store;
 
 use super::database::{self, DatabaseLockMode, append_suffix};
+use super::secret_keys::KeySource;
 use super::{CommandError, to_command_error, upgrade};
 use crate::config::Config;
 
@@ -39,16 +40,16 @@ pub async fn run(config: &Config, from: &Path, force: bool) -> Result<(), Comman
     database::remove(&validated)?;
     let validation = async {
         let applied = validate_backup(from, &copy, &validated).await?;
-        if to.exists() {
-            let started = try_start(config, &copy).await;
-            started.map_err(|why| t!(commands.backup_would_not_start, why, path = to.display()))?;
+        let started = try_start(config, &copy).await;
+        if let Some(why) = started.as_ref().err().filter(|_| to.exists()) {
+            return Err(t!(commands.backup_would_not_start, why, path = to.display()).into());
         }
-        Ok::<_, CommandError>(applied)
+        Ok::<_, CommandError>((applied, started))
     };
     let validation = validation.await;
     database::remove(&copy)?;
-    let applied = match validation {
-        Ok(applied) => applied,
+    let (applied, started) = match validation {
+        Ok(result) => result,
         Err(failure) => return database::remove(&validated).and(Err(failure)),
     };
     File::open(&validated)?.sync_all()?;
@@ -84,18 +85,15 @@ pub async fn run(config: &Config, from: &Path, force: bool) -> Result<(), Comman
     if applied < FIRST_HOLDING_MIGRATION {
         println!("{}", t!(commands.earlier_release_holds_nothing));
     }
-    Ok(())
+    // On a new machine, the data must be in place before its secrets can be reset.
+    started.map_err(|why| t!(commands.restored_but_cannot_start, why).into())
 }
 
 /// Migrates a copy of the backup, and reads its secrets with the current settings.
 async fn try_start(config: &Config, copy: &Path) -> Result<(), CommandError> {
-    let config = Config { database_url: database::sqlite_url(copy), skip_migration_backup: true, ..config.clone() };
-    // Otherwise the log would speak of migrating the database.
-    upgrade::migrate(&config.database_url).await?;
-    let system = database::open_unchecked(&config).await?;
-    let result = database::apply_secret_keys(&config, &system).await;
-    system.store.close().await.map_err(to_command_error)?;
-    result
+    let url = database::sqlite_url(copy);
+    upgrade::migrate(&url).await?;
+    KeySource::from_config(config)?.check(&url).await
 }
 
 /// Gives the database a second name, and returns it. A rename would leave a moment without any database.

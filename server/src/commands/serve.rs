@@ -35,9 +35,7 @@ pub async fn run(mut config: Config) -> Result<(), CommandError> {
     let _lock = database::acquire_lock(&config.database_url, DatabaseLockMode::Shared)?;
     let system = settings.sign_on.register_with(database::open(&config).await?);
     if !system.store.encrypts_secrets() {
-        tracing::info!(
-            "stored secrets aren't encrypted, so backups hold them. To encrypt them, set COUNTERSIGN_SECRETS_KEY_FILE"
-        );
+        tracing::info!("stored secrets aren't encrypted, so backups hold them");
     }
     let setup = bootstrap(&system, &config.bootstrap).await?;
     let note = setup.map(|address| t!(commands.setup_link, link = address));

@@ -21,7 +21,7 @@ async fn the_server_starts_only_with_the_key() {
         fs::write(&wrong_key, "a".repeat(64)).unwrap();
 
         let error = run(folder.path(), &["migrate"]).await.unwrap_err().to_string();
-        assert!(error.contains("Set COUNTERSIGN_SECRETS_KEY_FILE"), "{error}");
+        assert!(error.contains("data/secrets.key is missing"), "{error}");
         let error = run(folder.path(), &["--secrets-key-file", wrong_key.to_str().unwrap(), "migrate"]).await;
         assert!(error.unwrap_err().to_string().contains("Add the earlier key"));
         assert_eq!(migration::applied_count(&url).await.unwrap(), applied, "the earlier release can still start");

@@ -12,7 +12,7 @@ use crate::site::database::Database;
 const MAIL: &str = "--smtp-url smtps://me:secret@127.0.0.1 --mail-from countersign@example.com";
 
 async fn run(database: &Database, line: &str) -> Result<(), CommandError> {
-    let start = ["server", "--database-url", &database.url, "--listen", "127.0.0.1:0"];
+    let start = ["server", "--database-url", &database.url, "--listen", "127.0.0.1:0", "--secrets-key=none"];
     commands::run(Cli::parse_from(start.into_iter().chain(line.split(' ')))).await
 }
 

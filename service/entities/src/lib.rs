@@ -20,6 +20,7 @@ pub mod clusters;
 pub mod co_requesters;
 pub mod code_host_ids;
 pub mod code_host_tokens;
+pub mod database_identities;
 pub mod delegations;
 pub mod deliveries;
 pub mod delivery_attempts;

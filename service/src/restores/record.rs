@@ -2,6 +2,7 @@
 
 use crate::break_glass::end_sessions_before_restore;
 use crate::store::audit::events;
+use crate::store::database::identity::{self, Identity};
 use crate::store::database::restores;
 use crate::store::organization::organizations;
 use crate::store::requests::request_with_facts::RequestWithFacts;
@@ -12,7 +13,7 @@ use governance::delivery::restore::Restore;
 use governance::event::{Actor, EventDetail};
 use governance::ids::OrganizationId;
 
-/// Marks a restored SQLite file for [`record_if_marked`]. It works for the backup of any release, and migrates nothing.
+/// Marks a restored SQLite file for [`record_if_restored`]. It works for the backup of any release, and migrates nothing.
 pub async fn mark_file(store: &Store, at: Timestamp) -> Result<(), Error> {
     let tx = store.write().await?;
     restores::set_mark(&tx, Some(at)).await?;
@@ -24,16 +25,26 @@ pub fn mark_backup(file: &std::fs::File) -> std::io::Result<()> {
     restores::write_latest_mark(file)
 }
 
-/// Records the restore that [`mark_file`] noted, and returns whether there was one. Call it before serving.
+/// Records the restore that [`mark_file`] noted, or that of a PostgreSQL dump, and returns whether there was one. Call it
+/// before serving.
 #[operation]
-pub async fn record_if_marked(system: &System) -> Result<bool, Error> {
-    if restores::find_mark(&system.store.read().await?).await?.is_none() {
+pub async fn record_if_restored(system: &System) -> Result<bool, Error> {
+    let tx = system.store.read().await?;
+    if restores::find_mark(&tx).await?.is_none() && identity::compare(&tx).await? == Identity::Same {
         return Ok(false);
     }
-    let tx = system.store.write().await?;
-    let Some(at) = restores::find_mark(&tx).await? else { return Ok(false) };
-    record_in(&tx, system, at.min(system.now())).await?;
-    tx.commit().await.map(|()| true)
+    drop(tx);
+
+    // Of processes that start together, only the first still finds the restore.
+    let tx = system.store.for_long_work().write().await?;
+    organizations::lock_all(&tx).await?;
+    let is_dump = identity::compare(&tx).await? == Identity::Changed;
+    let restored_at = restores::find_mark(&tx).await?.or(is_dump.then(|| system.now()));
+    identity::save_current(&tx).await?;
+    if let Some(at) = restored_at {
+        record_in(&tx, system, at.min(system.now())).await?;
+    }
+    tx.commit().await.map(|()| restored_at.is_some())
 }
 
 /// Records that the database was just restored. Earlier approvals are held, and logins and break-glass sessions end.

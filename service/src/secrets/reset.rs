@@ -1,21 +1,29 @@
 //! The way on after the key for stored secrets is lost.
 
-use crate::store::audit::events;
+use crate::store::audit::{SecretLocation, events, insert_key};
 use crate::store::database::secrets;
 use crate::store::database::secrets::LostSecrets;
 use crate::store::organization::organizations;
-use crate::{Error, System};
+use crate::system::AuditKey;
+use crate::{Error, System, secret};
+use governance::audit::SigningKey;
 use governance::event::{Actor, EventDetail};
 use governance::ids::OrganizationId;
 
 /// Gives up the secrets that the configured keys can't decrypt, and returns a line for each kind with what to do next.
 /// Webhooks and executors are disabled, gates get new keys, Slack apps are disconnected, tokens for code hosts are removed,
-/// and authenticator apps stop working.
+/// authenticator apps stop working, and the audit log gets a new key.
 #[operation]
 pub async fn reset(system: &System) -> Result<Vec<String>, Error> {
     let tx = system.store.write().await?;
     organizations::lock_all(&tx).await?;
     let lost = secrets::reset_unreadable(&tx).await?;
+    let audit_key = (lost.has_audit_key && matches!(system.audit_key(), AuditKey::InDatabase))
+        .then(|| SigningKey::from_bytes(&secret::key()));
+    if let Some(key) = &audit_key {
+        insert_key(&tx, key, SecretLocation::Database, system.now()).await?;
+    }
+
     for organization in organizations::list_ids(&tx).await? {
         let lines = describe(&lost, |owner| owner == organization);
         if !lines.is_empty() {
@@ -29,7 +37,7 @@ pub async fn reset(system: &System) -> Result<Vec<String>, Error> {
     let mut lines = describe(&lost, |_| true);
     let apps = lost.authenticator_apps;
     lines.extend((apps > 0).then(|| t!(database.lost_authenticator_apps, count = apps)));
-    lines.extend(lost.has_audit_key.then(|| t!(database.lost_audit_key).to_owned()));
+    lines.extend(audit_key.map(|key| t!(database.lost_audit_key, key = key.public())));
     Ok(lines)
 }
 

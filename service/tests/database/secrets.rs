@@ -115,10 +115,11 @@ async fn reset_after_a_lost_key_disables_what_it_cannot_read() {
 
     let system = process(&gate, &["b"]).await;
     let lines = secrets::reset(&system).await.unwrap().join("\n");
-    for kind in ["1 webhook", "1 executor", "1 gate", "1 Slack app", "audit key"] {
+    for kind in ["1 webhook", "1 executor", "1 gate", "1 Slack app", "A new key signs"] {
         assert!(lines.contains(kind), "{lines}");
     }
     assert_eq!(secrets::apply_keys(&system).await.unwrap(), 0);
+    audit::signing_key(&system).await.unwrap();
     assert!(cluster_gates::authenticate(&system, &gate.url.0, None, &gate.url.1).await.is_err());
     gate.world.clock.advance(chrono::TimeDelta::seconds(61));
     deploy(&system, &gate.cast.el).await;

@@ -2,7 +2,9 @@
 //! entities, which handle each database's formats. Triggers aren't copied: the target has its own, to keep tables
 //! append-only and to update the version of the [`facts`](crate::store::organization::facts).
 
-use crate::store::entities::{self, StoredSecret, audit_keys, organizations, setup_links, web_sessions};
+use crate::store::entities::{
+    self, StoredSecret, audit_keys, database_identities, organizations, setup_links, web_sessions,
+};
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
 use crate::{Error, OrInternal};
 use sea_orm::sea_query::{Expr, ExprTrait, Order, Query};
@@ -122,6 +124,7 @@ tables! {
     slack_users,
     slack_messages,
     restores,
+    database_identities,
 }
 
 /// An entity as plain data, so that the code that copies it is compiled once.
@@ -182,6 +185,7 @@ pub async fn copy_all_tables(from: &Tx, to: &Tx) -> Result<u64, Error> {
     }
     toggle_facts_triggers(to, "ENABLE").await?;
     restore_facts_versions(from, to).await?;
+    super::identity::save_current(to).await?;
     Ok(rows)
 }
 
@@ -190,6 +194,7 @@ pub async fn copy_all_tables(from: &Tx, to: &Tx) -> Result<u64, Error> {
 async fn delete_first_start_rows(to: &Tx) -> Result<(), Error> {
     if organizations::Entity::find().count(&**to).await? == 0 {
         audit_keys::Entity::delete_many().exec(&**to).await?;
+        database_identities::Entity::delete_many().exec(&**to).await?;
         setup_links::Entity::delete_many().exec(&**to).await?;
         web_sessions::Entity::delete_many().filter(web_sessions::Column::LoginId.is_null()).exec(&**to).await?;
     }

@@ -20,6 +20,7 @@ pub mod demo;
 pub(super) mod encryption;
 pub(super) mod group_commit;
 pub mod idempotency;
+pub(crate) mod identity;
 pub(super) mod json;
 pub(super) mod opaque;
 pub(super) mod outage;

@@ -9,6 +9,7 @@ use governance::reporting::report::Selection;
 use governance::wire::break_glass::LetThroughBody;
 use governance::wire::requests::ResultStatus::Succeeded;
 use governance::{Refusal, StateName};
+use sea_orm::ConnectionTrait;
 use serde_json::json;
 use service::accounts::sessions::{self, Record};
 use service::outbox::{Executions, Outbox};
@@ -163,7 +164,28 @@ async fn marked_file_is_recorded_once_and_holds_only_what_came_before_the_mark()
     world.clock.advance(TimeDelta::minutes(5));
     let after = deploy(&world, &cast.el, artifact("v2")).await.id;
     for expected in [true, false] {
-        assert_eq!(restores::record_if_marked(&world.system).await.unwrap(), expected);
+        assert_eq!(restores::record_if_restored(&world.system).await.unwrap(), expected);
     }
     assert_eq!((world.can_run(&cast.el, before).await, world.can_run(&cast.el, after).await), (false, true));
+}
+
+/// `script/try-upgrade` runs the real `pg_restore`.
+#[tokio::test]
+async fn postgres_dump_is_noticed_once_and_a_rewritten_table_is_not() {
+    let (world, cast) = protected_world(1).await;
+    if !world.database.url.starts_with("postgres") {
+        return;
+    }
+    let (system, connection) = (&world.system, sea_orm::Database::connect(&world.database.url).await.unwrap());
+    let request = approve(&world, &cast.ana, deploy(&world, &cast.el, artifact("v1")).await.id).await;
+    world.clock.advance(TimeDelta::seconds(1));
+    assert!(!restores::record_if_restored(system).await.unwrap());
+    connection.execute_unprepared("VACUUM FULL events").await.unwrap();
+    assert!(!restores::record_if_restored(system).await.unwrap());
+    assert!(world.can_run(&cast.el, request.id).await);
+
+    connection.execute_unprepared("UPDATE database_identities SET identity = identity || '0'").await.unwrap();
+    let (one, other) = tokio::join!(restores::record_if_restored(system), restores::record_if_restored(system));
+    assert_ne!(one.unwrap(), other.unwrap());
+    assert_eq!(violations(run(&world, &cast.el, &request, Succeeded).await), held());
 }

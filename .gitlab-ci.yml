@@ -1,5 +1,5 @@
 test:
-  image: rust:1.95-trixie
+  image: rust:1.100-trixie
   timeout: 90 minutes
   variables:
     # GitLab caches only what lies in the checkout.
@@ -16,8 +16,9 @@ test:
       # The database drivers depend on the second folder, and would compile again if its files had new times.
       paths: [.cache/countersign/test/target, .cache/countersign/test/sources/migration/no-built-in-roots]
   before_script:
-    - apt-get update
-    - apt-get install -y --no-install-recommends nodejs npm
+    # Debian's Node.js is too old.
+    - node_file="$(curl -fsSL https://nodejs.org/dist/latest-v26.x/SHASUMS256.txt | grep -o 'node-.*-linux-x64.tar.gz$')"
+    - curl -fsSL "https://nodejs.org/dist/latest-v26.x/$node_file" | tar -xz -C /usr/local --strip-components 1
   script:
     - .ci/run
     # Leave our own crates out of the cache.

@@ -12,7 +12,7 @@ use std::process::Command;
 use std::time::UNIX_EPOCH;
 use std::{env, fs, io};
 
-const MISSING_NODE_MESSAGE: &str = "The server's styles need Node.js 20 or newer. Install it from https://nodejs.org and run this \
+const MISSING_NODE_MESSAGE: &str = "The server's styles need Node.js 26 or newer. Install it from https://nodejs.org and run this \
                           again, or set COUNTERSIGN_SITE to an empty text to build a server without styles.";
 
 const MISSING_SETTINGS_MESSAGE: &str = "Countersign's pages need two settings that `cargo install` doesn't read from the repository. \

@@ -23,13 +23,13 @@ jobs:
     permissions: { contents: read }
     # The server needs a system as new as the one that builds it, so this is older than the runner's. packaging/test mounts an overlay.
     container:
-      image: rust:1.95.0-bookworm@sha256:6258907abe69656e41cd992e0b705cdcfabcbbe3db374f92ed2d47121282d4a1
+      image: rust:1.100.1-bookworm
       options: --privileged
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with: { persist-credentials: false }
       - uses: actions/setup-node@6044e13b5dc448c55e2357c09f80417699197238 # v6.2.0
-        with: { node-version: 22, package-manager-cache: false }
+        with: { node-version: 26, package-manager-cache: false }
       - name: Check the tag before the long build
         run: packaging/notes "$GITHUB_REF_NAME" "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
       - name: Build the packages

@@ -5,7 +5,7 @@ use crate::json::{get_mut, remove, set, text};
 use crate::review::RELEASE_PREFIX;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use hmac::{Hmac, Mac};
+use hmac::{Hmac, KeyInit, Mac};
 use serde_json::Value;
 use sha2::Sha256;
 use std::fmt;

@@ -12,11 +12,11 @@ npm_packages() {
   fi
 }
 
-# compile_script FILE FOLDER [FILE…]: compiles scripts into FOLDER, because Node 20 can't run TypeScript.
+# compile_script FILE FOLDER [FILE…]: compiles scripts into FOLDER, because Node needs extensions in imports, and no parameter properties.
 compile_script() {
-  command -v npm >/dev/null || fail "Node.js is missing. Install Node 20 or newer and run this again."
+  command -v npm >/dev/null || fail "Node.js is missing. Install Node 26 or newer and run this again."
   npm_packages end2end ci
-  step "Compiling $1" in_root end2end/node_modules/.bin/tsc "$1" "${@:3}" --noCheck --target es2023 --module commonjs --outDir "$2"
+  step "Compiling $1" in_root end2end/node_modules/.bin/tsc "$1" "${@:3}" --ignoreConfig --noCheck --rootDir end2end --target es2025 --module commonjs --outDir "$2"
   # Override any package.json in a folder above.
   echo '{ "type": "commonjs" }' >"$2/package.json"
 }

@@ -1,8 +1,8 @@
 # Installs the pinned build tools into the user's cache. Sourced after common.sh.
 # The versions go together: wasm-bindgen-cli must equal the crate in Cargo.lock.
 
-CARGO_LEPTOS_VERSION=0.3.10
-WASM_BINDGEN_VERSION=0.2.130
+CARGO_LEPTOS_VERSION=0.3.11
+WASM_BINDGEN_VERSION=0.2.132
 TOOLS="$CACHE/tools/cargo-leptos-$CARGO_LEPTOS_VERSION-wasm-bindgen-$WASM_BINDGEN_VERSION"
 # The version that cargo-leptos has built in.
 WASM_SPLIT_VERSION=0.2.3
@@ -31,8 +31,8 @@ require_compilers() {
   missing="$(
     command -v cargo >/dev/null || say "Rust is missing. Install it with: curl --proto '=https' -sSf https://sh.rustup.rs | sh"
     command -v cc >/dev/null || say "A C compiler is missing. On Debian, install it with: sudo apt-get install build-essential"
-    command -v npm >/dev/null && node -e 'process.exit(Number(parseInt(process.versions.node) < 20))' ||
-      say "Node.js 20 or newer, or its npm, is missing. Install both from https://nodejs.org/en/download"
+    command -v npm >/dev/null && node -e 'process.exit(Number(parseInt(process.versions.node) < 26))' ||
+      say "Node.js 26 or newer, or its npm, is missing. Install both from https://nodejs.org/en/download"
   )"
   [ -z "$missing" ] || fail "$missing"
   if [ ! -d "$(cd "$ROOT" && rustc --print sysroot)/lib/rustlib/wasm32-unknown-unknown/lib" ]; then
@@ -48,7 +48,7 @@ invalidate_other_checkout() {
   [ "$(cat "$mark" 2>/dev/null)" != "$ROOT" ] || return 0
   mkdir -p "$CARGO_TARGET_DIR"
   for crate in words entities service-macros; do
-    find "$CARGO_TARGET_DIR" -maxdepth 6 -path "*/.fingerprint/$crate-*" -name 'dep-*' -delete
+    find "$CARGO_TARGET_DIR" -maxdepth 8 -path "*/build/$crate/*/fingerprint/*" -name 'dep-*' -delete
   done
   printf '%s' "$ROOT" >"$mark"
 }

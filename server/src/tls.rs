@@ -6,6 +6,7 @@ use rustls::CertificateError as Bad;
 
 /// Call this before building a client. Later calls do nothing.
 pub(crate) fn install_provider() {
+    #[expect(deprecated, reason = "the other provider would be a second library of cryptography")]
     let _ = rustls::crypto::ring::default_provider().install_default();
 }
 

@@ -37,6 +37,7 @@ impl ServerProcess {
         let mut process = command.stdout(Stdio::piped()).spawn().unwrap();
         let mut lines = BufReader::new(process.stdout.as_mut().unwrap()).lines().map(Result::unwrap);
         let url = lines.find_map(|line| Some(line[line.find("http://127.0.0.1")?..].to_owned())).unwrap();
+        #[expect(deprecated, reason = "the other provider would be a second library of cryptography")]
         let _ = rustls::crypto::ring::default_provider().install_default();
         let client = Client::builder().no_proxy().redirect(redirect::Policy::none()).build().unwrap();
         let mut server = Self { process, url, client, cookie: String::new(), folder };

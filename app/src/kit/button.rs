@@ -167,7 +167,6 @@ pub fn LinkButton(
 
 #[cfg(all(test, feature = "ssr"))]
 mod tests {
-    use leptos::prelude::*;
 
     use super::*;
 

@@ -50,7 +50,6 @@ pub fn CheckboxPairs(
 
 #[cfg(all(test, feature = "ssr"))]
 mod tests {
-    use leptos::prelude::*;
 
     use super::*;
 

@@ -51,7 +51,6 @@ fn error_link(field: &str, message: String) -> AnyView {
 
 #[cfg(all(test, feature = "ssr"))]
 mod tests {
-    use leptos::prelude::*;
 
     use super::*;
 

@@ -44,7 +44,6 @@ pub fn Notice(
 
 #[cfg(all(test, feature = "ssr"))]
 mod tests {
-    use leptos::prelude::*;
 
     use super::*;
 

@@ -7,7 +7,7 @@ use ureq::tls::{Certificate, PemItem, RootCerts, TlsConfig, parse_pem};
 /// Trusts the public authorities. The client's own list is empty in this workspace (`migration/no-built-in-roots`).
 pub fn public_config() -> TlsConfig {
     let certificates = webpki_root_certs::TLS_SERVER_ROOT_CERTS.iter().map(|der| Certificate::from_der(der));
-    TlsConfig::builder().root_certs(RootCerts::from(certificates)).build()
+    trusting(RootCerts::from(certificates))
 }
 
 /// Builds a configuration that trusts only the certificates in a PEM file. Fails if the file contains none.
@@ -22,7 +22,14 @@ pub fn config_from_ca_file(file: &Path) -> Result<TlsConfig, CliFailure> {
     if certificates.is_empty() {
         return Err(CliFailure::InvalidInput(t!(connection.no_certificate, file = name)));
     }
-    Ok(TlsConfig::builder().root_certs(RootCerts::new_with_certs(&certificates)).build())
+    Ok(trusting(RootCerts::new_with_certs(&certificates)))
+}
+
+fn trusting(roots: RootCerts) -> TlsConfig {
+    // It fails only if a provider is already installed.
+    #[expect(deprecated, reason = "the other provider would be a second library of cryptography")]
+    let _ = rustls::crypto::ring::default_provider().install_default();
+    TlsConfig::builder().root_certs(roots).build()
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! Computes digests of the files and folders that `--bind` ties to an approval (docs/reference/payload-digest.md).
 
 use crate::client::CliFailure;
+use digest_io::IoWrapper;
 use governance::payloads::payload::{BoundFile, Digest};
 use sha2::{Digest as _, Sha256};
 use std::fmt::Display;
@@ -44,9 +45,9 @@ fn hash_file(file: &Path) -> Result<[u8; 32], CliFailure> {
     if !fs::metadata(file).map_err(|error| bind_error(file, error))?.is_file() {
         return Err(bind_error(file, t!(requests.bound_not_a_file)));
     }
-    let mut hash = Sha256::new();
+    let mut hash = IoWrapper(Sha256::new());
     File::open(file).and_then(|mut file| io::copy(&mut file, &mut hash)).map_err(|error| bind_error(file, error))?;
-    Ok(hash.finalize().into())
+    Ok(hash.0.finalize().into())
 }
 
 fn bind_error(path: &Path, reason: impl Display) -> CliFailure {

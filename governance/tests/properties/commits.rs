@@ -26,8 +26,7 @@ impl Branch {
             let parent = branch.ids.first().map_or(BASE, String::as_str);
             let object = [format!("tree {BASE}\nparent {parent}\nauthor ").as_bytes(), content].concat();
             let size = object.len();
-            let id =
-                format!("{:x}", Sha1::new_with_prefix(format!("commit {size}\0")).chain_update(&object).finalize());
+            let id = hex::encode(Sha1::new_with_prefix(format!("commit {size}\0")).chain_update(&object).finalize());
             branch.batch = [format!("{id} commit {size}\n").as_bytes(), &object, b"\n", &branch.batch].concat();
             branch.ids.insert(0, id);
         }

@@ -3,7 +3,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use hmac::{Hmac, Mac as _};
+use hmac::{Hmac, KeyInit as _, Mac as _};
 use sha2::Sha256;
 use std::fmt;
 use std::str::FromStr;
@@ -61,7 +61,7 @@ impl WebhookSecret {
         // HMAC pads a key that is shorter than its 64-byte block with zeros (RFC 2104 §2).
         let mut block = Zeroizing::new([0; 64]);
         block.iter_mut().zip(self.0.iter()).for_each(|(to, from)| *to = *from);
-        let mac = <Hmac<Sha256> as hmac::digest::KeyInit>::new((&*block).into());
+        let mac = Hmac::<Sha256>::new((&*block).into());
         mac.chain_update(message.id).chain_update(format!(".{}.", message.timestamp)).chain_update(message.body)
     }
 }

@@ -2,7 +2,7 @@
 
 use super::MAX_CLICK_AGE;
 use governance::Timestamp;
-use hmac::{Hmac, Mac};
+use hmac::{Hmac, KeyInit, Mac};
 use sha2::Sha256;
 
 /// Checks the headers `X-Slack-Request-Timestamp` and `X-Slack-Signature` against the raw body, in constant time.

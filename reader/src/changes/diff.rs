@@ -379,8 +379,7 @@ impl<'a> File<'a> {
 /// Reads the statements of a whole file. In a part of a file, it's unknown where comments and strings begin.
 fn read_sql(hunk: &Hunk, is_whole: bool, file: &str, changes: &mut PayloadChanges) -> Option<Vec<ObjectChange>> {
     let [old_text, text] = hunk.sides.each_ref().map(|side| side.text.as_str());
-    let (old, new) =
-        (sql::read(old_text, None), sql::read(text, Some(old_text).filter(|_| is_whole && !text.is_empty())));
+    let (old, new) = (sql::read(old_text, None), sql::read(text, (is_whole && !text.is_empty()).then_some(old_text)));
     for (side, statements) in hunk.sides.iter().zip([&old, &new]) {
         changes.secrets.extend(statements.secrets.iter().map(|range| side.range_in_diff(range.clone())));
     }

@@ -45,7 +45,7 @@ impl Proxies {
 
     fn new(https: Option<Url>, http: Option<Url>, except: &str) -> Self {
         let is_off = except.split(',').any(|host| host.trim() == "*");
-        let hosts = Matcher::builder().all("http://proxy").no(except.to_lowercase()).build();
+        let hosts = Matcher::builder().all("http://proxy").no(except.to_lowercase()).build_lossy();
         Self { https, http, hosts: (!is_off).then(|| Arc::new(hosts)) }
     }
 

@@ -25,7 +25,7 @@ pub fn operation(_: TokenStream, function: TokenStream) -> TokenStream {
 }
 
 /// `future` is the expression to await, in terms of the boxed `body`.
-fn box_body(ItemFn { attrs, vis, sig, block }: ItemFn, future: impl ToTokens) -> TokenStream {
+fn box_body(ItemFn { attrs, vis, sig, block, .. }: ItemFn, future: impl ToTokens) -> TokenStream {
     let output = match &sig.output {
         ReturnType::Default => quote!(()),
         ReturnType::Type(_, output) => quote!(#output),

@@ -285,7 +285,7 @@ impl InboxQuery {
     }
 
     fn query_params(&self, keep: impl Fn(&str) -> bool, after: Option<&str>) -> Vec<(&'static str, String)> {
-        let order = Some(self.order.word()).filter(|_| self.order != Order::default());
+        let order = (self.order != Order::default()).then_some(self.order.word());
         let optional = |name, value: Option<&str>| value.map(|value| (name, value.to_owned()));
         let filters = self.active_params().into_iter().filter(|(name, _)| keep(name));
         let view = optional("view", self.view.key()).into_iter();

@@ -32,7 +32,7 @@ impl InsightsQuery {
     /// Appends this query to `path`.
     fn build_url(self, path: &str) -> String {
         let until = self.until.map(|day| day.to_string());
-        let period = Some(self.period.word()).filter(|_| self.period != Period::default());
+        let period = (self.period != Period::default()).then_some(self.period.word());
         link(path, &[("period", period), ("until", until.as_deref())])
     }
 

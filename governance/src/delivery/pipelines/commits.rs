@@ -114,9 +114,9 @@ fn split_first_object(batch: &[u8]) -> Option<(&[u8], &[u8])> {
 fn hash(object: &[u8], digits: usize) -> String {
     let header = format!("commit {}\0", object.len());
     if digits == SHA256_DIGITS {
-        format!("{:x}", Sha256::new_with_prefix(header).chain_update(object).finalize())
+        hex::encode(Sha256::new_with_prefix(header).chain_update(object).finalize())
     } else {
-        format!("{:x}", Sha1::new_with_prefix(header).chain_update(object).finalize())
+        hex::encode(Sha1::new_with_prefix(header).chain_update(object).finalize())
     }
 }
 

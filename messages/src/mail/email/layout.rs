@@ -158,7 +158,7 @@ impl EmailLayout {
         };
         let footer = if is_delegation_event(event) { t!(email.delegation_footer) } else { t!(email.alert_footer) };
         Self {
-            banner: Some(alert_banner(event)).filter(|_| !is_delegation_event(event)),
+            banner: (!is_delegation_event(event)).then_some(alert_banner(event)),
             title: alert_title(event).to_owned(),
             summary: to_sentence(&event.headline()),
             quote,
@@ -244,7 +244,7 @@ fn digest_lines(notification: &NotificationEmail, context: &EmailContext<'_>) ->
 
 /// Returns the reviewer's comment if the request was rejected.
 fn rejection_quote(request: &RequestBrief) -> Option<String> {
-    Some(&request.rejection_comment).filter(|_| request.state == StateName::Rejected).and_then(|text| to_quote(text))
+    (request.state == StateName::Rejected).then_some(&request.rejection_comment).and_then(|text| to_quote(text))
 }
 
 /// Capitalizes the text, and adds a full stop if needed.

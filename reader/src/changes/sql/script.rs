@@ -278,7 +278,7 @@ impl ScriptReader {
             }
             let effect = Effect::of_statement(&parsed, read, &mut self.reading.schema);
             // The grammar takes some keywords for an alias, so `SELECT 1` could swallow a `DELETE FROM orders`.
-            return Some(effect).filter(|_| effect.dangers.contains(Danger::Destroy) || !read.has_inner_loss());
+            return (effect.dangers.contains(Danger::Destroy) || !read.has_inner_loss()).then_some(effect);
         }
         Some(Effect::default())
     }
@@ -295,7 +295,7 @@ impl ScriptReader {
         } else if self.is_declaring {
             let value = tokens.iter().position(|token| token.is(&[":=", "=", "default", "for"]));
             let length = value.map_or(tokens.len(), |at| at + 1);
-            Some(length).filter(|_| !statement.has_start_in(0..length))?
+            (!statement.has_start_in(0..length)).then_some(length)?
         } else if is(0, &["raise"]) {
             1 + usize::from(is(1, &["notice", "exception", "warning", "info", "log", "debug"]))
         } else if is(0, &["return", "perform", "exit"]) {

@@ -3,7 +3,7 @@
 use crate::{Error, OrInternal, secret};
 use governance::Timestamp;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
-use totp_rs::{Algorithm, Secret, TOTP};
+use totp_rs::{Builder, Secret};
 
 const TOTP_STEP_SECONDS: u64 = 30;
 
@@ -13,7 +13,7 @@ const ESCAPED_IN_LABEL: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').
 
 /// Generates a 160-bit TOTP secret, in base32.
 pub(super) fn new_secret() -> String {
-    Secret::Raw(secret::key()[..20].to_vec()).to_encoded().to_string()
+    Secret::from(secret::key()[..20].to_vec()).to_base32()
 }
 
 /// Builds the `otpauth://` URI for the QR code. The label includes the server, because some apps replace an entry that
@@ -35,12 +35,14 @@ pub(super) fn matching_step(
     now: Timestamp,
 ) -> Result<Option<i64>, Error> {
     let code: String = code.chars().filter(|c| !c.is_whitespace()).collect();
-    let secret = Secret::Encoded(secret.to_owned()).to_bytes().or_internal()?;
-    let totp = TOTP::new(Algorithm::SHA1, TOTP_DIGITS, 0, TOTP_STEP_SECONDS, secret).or_internal()?;
+    let secret = Secret::try_from_base32(secret).or_internal()?;
+    let totp =
+        Builder::new().with_secret(secret).with_skew(0).with_step_duration(TOTP_STEP_SECONDS).build().or_internal()?;
     let now = u64::try_from(now.timestamp()).or_internal()? / TOTP_STEP_SECONDS;
     let mut steps = now.saturating_sub(1)..=now + 1;
     let step = steps.find(|step| {
-        i64::try_from(*step).is_ok_and(|step| step > last_used_step) && totp.check(&code, step * TOTP_STEP_SECONDS)
+        i64::try_from(*step).is_ok_and(|step| step > last_used_step)
+            && totp.check(&code, step * TOTP_STEP_SECONDS).is_some()
     });
     step.map(i64::try_from).transpose().or_internal()
 }

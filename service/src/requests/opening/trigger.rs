@@ -129,7 +129,7 @@ impl RequesterAttribution {
         Self {
             requester: member.id,
             opened_by: Some(caller.member),
-            triggered_by: Some(starter).filter(|_| member.id != caller.member),
+            triggered_by: (member.id != caller.member).then_some(starter),
             co_requester: None,
         }
     }

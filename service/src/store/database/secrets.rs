@@ -164,7 +164,7 @@ pub(crate) async fn reset_unreadable(tx: &Tx) -> Result<LostSecrets, Error> {
     for row in factors::Entity::find().all(&**tx).await?.into_iter().filter(|row| is_lost(&row.key)) {
         lost.authenticator_apps += 1;
         // Deleting it would let a password alone log in.
-        let key = tx.seal(&Secret::Raw(secret::key().to_vec()).to_encoded().to_string())?;
+        let key = tx.seal(&Secret::from(secret::key().to_vec()).to_base32())?;
         factors::Model { key, ..row }.into_active_model().reset_all().update(&**tx).await?;
     }
     for row in audit_keys::Entity::find().all(&**tx).await? {

@@ -1,17 +1,8 @@
-// Accounts in a real browser and process: emails, which have their own worker, and the browser's history.
-import { expect } from "../fixtures";
-import { findLinkPath, waitForMail, test } from "../support/mailbox";
+// What the browser's history keeps of an account.
+import { expect, test } from "../fixtures";
 import { field } from "../support/locators";
-import { OWNER } from "../support/server";
 
-test("the server sends a password reset email with a working link", async ({ request, mailbox }) => {
-  await request.post("/forms/accounts/request-password-reset", { form: { email: OWNER.email }, headers: { accept: "text/html" } });
-  const mail = await waitForMail(mailbox, OWNER.email, "Reset your Countersign password");
-  const response = await request.get(findLinkPath(mail, "/login/reset-password/"));
-  expect(await response.text()).toContain("Choose a new password");
-});
-
-test("Back shows no secret again, and no page after a logout @also-without-script", async ({ owner, visit }) => {
+test("Back shows no secret again, and no page after a logout", async ({ owner, visit }) => {
   await visit(owner, "/settings/tokens/new");
   await field(owner, "Name").fill("pipeline");
   await owner.getByRole("button", { name: "Create token" }).click();

@@ -27,11 +27,8 @@ struct Job {
 
 impl Job {
     fn new(gate: &str, on_sync: &str) -> Self {
-        let server = FakeServer::new(|call, request| {
-            let body: Value = serde_json::from_str(&call.body).ok()?;
-            request.digest = body["payloadDigest"].as_str()?.to_owned();
-            None
-        });
+        let server = FakeServer::new(|_, _| None);
+        server.request().bound = None;
         server.request().view["state"] = json!("approved");
         server.request().view["gate"] = json!(gate);
         let sandbox = Sandbox::new();

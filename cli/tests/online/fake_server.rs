@@ -2,6 +2,8 @@
 //! only one claim and one result.
 
 use crate::stub::{RecordedCall, Reply, Stub};
+use governance::payloads::payload::BoundInputs;
+use governance::wire::requests::OpenBody;
 use serde_json::{Value, json};
 use std::sync::{Arc, Mutex, MutexGuard};
 
@@ -11,8 +13,10 @@ pub const CLAIM_ID: &str = "01900000-0000-7000-8000-0000000000c1";
 /// The fake server's request, with a record of the calls made for it.
 pub struct FakeRequest {
     pub view: Value,
-    /// The digest that was approved.
+    /// The digest of the payload that was approved.
     pub digest: String,
+    /// What else the approval covers. `None` accepts any digest.
+    pub bound: Option<BoundInputs>,
     idempotency_keys: Vec<String>,
     /// The idempotency key of the successful claim.
     claim_key: Option<String>,
@@ -37,6 +41,7 @@ impl FakeServer {
         let request = FakeRequest {
             view,
             digest,
+            bound: Some(BoundInputs::default()),
             idempotency_keys: vec![],
             claim_key: None,
             opened: 0,
@@ -110,6 +115,9 @@ impl FakeRequest {
             return Reply::json("200 OK", &self.view);
         }
         self.idempotency_keys.push(key);
+        let OpenBody { mut bound, command, .. } = serde_json::from_str(&call.body).unwrap();
+        bound.command.extend(command);
+        self.bound = self.bound.take().and(Some(bound));
         self.opened += 1;
         Reply::json("201 Created", &self.view)
     }
@@ -130,7 +138,8 @@ impl FakeRequest {
                 return problem("409 Conflict", "not-approved", &detail);
             }
         }
-        if body["payloadDigest"] != self.digest.as_str() {
+        let approved = self.bound.as_ref().map(|bound| bound.digest_with(self.digest.parse().unwrap()));
+        if approved.is_some_and(|digest| body["payloadDigest"] != digest.to_string()) {
             return violations("payload-mismatch", "the payload isn't the one that was approved");
         }
         self.claim_key = key;

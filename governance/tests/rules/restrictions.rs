@@ -56,9 +56,9 @@ fn policy_can_name_a_reader_of_a_private_cluster_by_their_id_team_or_role() {
 }
 
 #[test]
-fn secrets_are_hidden_from_outsiders_only_in_a_restricted_cluster() {
+fn secrets_are_hidden_from_outsiders_also_in_an_open_cluster() {
     let facts = org_facts([]);
     let sync = open_sync(&facts);
-    assert!(sync.can_reveal_secrets(CY, &facts.roster));
-    assert!(!sync.can_reveal_secrets(CY, &with_cluster_for_sre(&facts)));
+    assert!(!sync.can_reveal_secrets(CY, &facts.roster));
+    assert!(sync.can_reveal_secrets(sync.requester, &facts.roster));
 }

@@ -88,6 +88,11 @@ impl<'k> ObjectKind<'k> {
 
 /// Returns the dangers that a field of an existing object can have, if a plan doesn't show its new value.
 pub(super) fn unseen_dangers(kind: ObjectKind<'_>, key: Key<'_>, old: Option<&Node<'_>>) -> Dangers {
+    // It only repeats `input`, which the plan shows.
+    if kind.name == "terraform_data" && key.written == "output" {
+        return Dangers::NONE;
+    }
+
     let mut dangers = Dangers::NONE;
     for rule in known::at_key(kind.name, key).filter(|rule| rule.can_hold(old)) {
         dangers |= rule.effect.dangers();

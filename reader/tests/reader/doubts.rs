@@ -75,8 +75,8 @@ fn unseen_value_of_a_field_with_a_rule_leaves_its_danger_possible() {
     assert_all(
         [
             ("~ deletion_protection = true -> (known after apply)", "destroy?"),
-            ("~ deletion_protection = (sensitive value)", "destroy?"),
-            ("~ publicly_accessible = (sensitive value)", "exposure?"),
+            ("~ deletion_protection = (sensitive value)", "destroy? secret"),
+            ("~ publicly_accessible = (sensitive value)", "exposure? secret"),
             ("~ publicly_accessible = false -> (known after apply)", "exposure?"),
             ("~ deletion_protection = false -> (known after apply)", ""),
             ("~ engine_version_actual = \"16.1\" -> (known after apply)", ""),

@@ -10,7 +10,13 @@ pub fn copy(program: &Path, file: &Path, postgres: &str) -> Result<String> {
     let address = format!("{postgres}/{name}");
     execute_sql(&format!("{postgres}/postgres"), &format!("CREATE DATABASE {name}"))?;
     let from = format!("sqlite://{}", file.display());
-    run(Command::new(program).env_clear().env("COUNTERSIGN_SECRETS_KEY", "none").args(["copy", "--database-url", &from, "--to", &address]))?;
+    run(Command::new(program).env_clear().env("COUNTERSIGN_SECRETS_KEY", "none").args([
+        "copy",
+        "--database-url",
+        &from,
+        "--to",
+        &address,
+    ]))?;
     // Vacuum and checkpoint now, or PostgreSQL would do so during the measurement.
     execute_sql(&address, "VACUUM ANALYZE")?;
     execute_sql(&address, "CHECKPOINT")?;

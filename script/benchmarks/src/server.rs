@@ -98,7 +98,12 @@ impl Server {
 
 fn spawn(command: &mut Command, log: &Path) -> Result<(Child, BufReader<ChildStdout>)> {
     // The databases are copied, and opened without a server.
-    command.env_clear().env("COUNTERSIGN_SECRETS_KEY", "none").stdin(Stdio::null()).stdout(Stdio::piped()).stderr(File::create(log)?);
+    command
+        .env_clear()
+        .env("COUNTERSIGN_SECRETS_KEY", "none")
+        .stdin(Stdio::null())
+        .stdout(Stdio::piped())
+        .stderr(File::create(log)?);
     let mut process = command.spawn().with_context(|| format!("{:?} can't be started", command.get_program()))?;
     let output = BufReader::new(process.stdout.take().context("the output is missing")?);
     Ok((process, output))

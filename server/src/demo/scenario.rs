@@ -262,7 +262,7 @@ async fn start_scenario(
     let outcome = match &scenario.kind {
         ScenarioKind::Request { body, resubmits: follows, label: name } => {
             let earlier = follows.map(|name| named.get(name).copied().ok_or(Error::NotFound("story"))).transpose()?;
-            let commits = scenario.run.map(|run| STANDARD.encode(run.history));
+            let commits = scenario.run.filter(|run| !run.history.is_empty()).map(|run| STANDARD.encode(run.history));
             let body = OpenBody { resubmission_of: earlier, commits, ..(**body).clone() };
             let submission =
                 Submission::new(body.with_options(scenario.options.clone())).with_token_secret(token.as_deref());

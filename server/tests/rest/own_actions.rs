@@ -27,7 +27,7 @@ async fn an_action_is_defined_changed_archived_and_restored() {
       "description": "",
       "key": "terraform.apply",
       "name": "Terraform Apply",
-      "replacesOlder": false,
+      "replacesOlder": true,
       "risk": "high",
       "targets": [
         "environment"

@@ -311,7 +311,7 @@ async fn newer_request_supersedes_older_ones_if_the_action_enables_it() {
 
 #[tokio::test]
 async fn requests_for_a_custom_action_can_be_reviewed_in_bulk() {
-    let (world, cast) = world_with_action(terraform_action()).await;
+    let (world, cast) = world_with_action(ActionBody { replaces_older: Some(false), ..terraform_action() }).await;
     bind_to_production(&world, &cast, &one_approval_policy(&[])).await;
     let own = [
         open_terraform_request(&world, &cast.el, "production").await.id,

@@ -357,7 +357,10 @@ async fn only_those_involved_get_the_secrets() {
     let (world, cast) = world_with(json!({ "approvers": { "teams": ["SRE"] } })).await;
     let system = &world.system;
     let id = deploy(system, &cast.ana, "production").await.unwrap().id;
-    let reader = world.token(&cast.el, &["requests.read"]).await;
+    let account = body(json!({ "name": "Merge requests", "scopes": ["requests.read"] }));
+    let account = service::service_accounts::create(system, &cast.di, account, &[], None).await.unwrap().id.into();
+    let issued = service::service_accounts::issue(system, &cast.di, account, body(json!({ "name": "ci" })), None).await;
+    let reader = service::tokens::authenticate(system, &issued.unwrap().secret).await.unwrap();
     for is_restricted in [false, true] {
         if is_restricted {
             set(system, &cast.di, cast.api, restricted_to(&["SRE"])).await;

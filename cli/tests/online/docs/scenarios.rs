@@ -5,7 +5,6 @@ use super::snippets::DocSnippet;
 use crate::fake_server::{FakeServer, violations};
 use crate::stub::Reply;
 use governance::Digest;
-use governance::payloads::payload::BoundInputs;
 use serde_json::{Value, json};
 use std::process::Child;
 use std::sync::Arc;
@@ -81,9 +80,8 @@ impl DeploymentScenario {
             }
             if http_call.matches_route("POST", "/requests") {
                 let body: Value = serde_json::from_str(&http_call.body).unwrap();
-                let bound: Option<BoundInputs> = serde_json::from_value(body["bound"].clone()).unwrap();
                 let payload = Digest::compute(body["payload"]["text"].as_str().unwrap_or_default());
-                request.digest = bound.unwrap_or_default().digest_with(payload).to_string();
+                request.digest = payload.to_string();
             }
             if self == Self::ProxyTimeout && first {
                 if !http_call.is_poll() {

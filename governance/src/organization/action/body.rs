@@ -245,7 +245,7 @@ mod tests {
             name: "Terraform".into(),
             description: "Applies a plan".into(),
             targets: vec!["cluster".into(), "environment".into()],
-            replaces_older: Some(true),
+            replaces_older: Some(false),
             payload_schema: Some(serde_json::json!({ "type": "object" })),
             ..minimal
         };

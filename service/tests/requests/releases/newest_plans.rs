@@ -162,9 +162,10 @@ async fn confirming_a_request_from_elsewhere_confirms_no_revert() {
     let scene = with_terraform().await;
     let removal = scene.submit_in_run(1, plan_to(&["-db"])).await;
     let revert = scene.submit_in_run(2, plan_to(&["+cache"])).await;
-    let by_hand = requests::open(scene.system(), &scene.cast.el, plan_to(&["+queue"]), None).await.unwrap().request;
+    let other_branch = scene.start_job(json!({ "run_id": 3, "ref": "refs/heads/next" })).await;
+    let elsewhere = other_branch.submit(plan_to(&["+queue"])).await.unwrap();
     assert_eq!(scene.context(&removal).await.warnings.len(), 1);
-    scene.approve_despite(&removal, by_hand.number).await;
+    scene.approve_despite(&removal, elsewhere.number).await;
     assert_held_by(&scene, &removal, revert.number).await;
 }
 

@@ -18,7 +18,7 @@ impl Pipeline {
     /// Ana has approved a plan of the stack `app` that removes the database.
     async fn with_approved_removal() -> (Self, RequestView) {
         let scene = with_terraform().await;
-        let token = scene.world.token(&scene.cast.el, &["requests.open", "requests.claim"]).await;
+        let token = scene.world.token(&scene.cast.di, &["requests.open", "requests.claim"]).await;
         let pipeline = Self { scene, token };
         let removal = pipeline.plan("app", &["+cache", "-db"]).await.unwrap();
         approve(pipeline.scene.system(), &pipeline.scene.cast.ana, removal.id).await.unwrap();

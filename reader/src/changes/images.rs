@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::harmless::{is_harmless, is_image_key};
 use super::tree::Node;
 use super::yaml::Documents;
-use governance::payloads::change_summary::Image;
+use governance::payloads::change_summary::{Image, ImagePlace};
 use governance::payloads::change_summary::ReleaseImages;
 
 /// Limits the size of what is stored.
@@ -15,24 +15,38 @@ const MAX_IMAGES: usize = 100;
 pub(super) fn images(documents: &Documents<'_>) -> ReleaseImages {
     let mut found = BTreeSet::new();
     for document in &documents.complete {
-        collect(document, &mut found);
+        collect(document, None, &mut found);
     }
     ReleaseImages(found)
 }
 
-fn collect(node: &Node<'_>, found: &mut BTreeSet<Image>) {
+/// `own_key` is `None` for a document, and empty for an item of a list.
+fn collect(node: &Node<'_>, own_key: Option<&str>, found: &mut BTreeSet<Image>) {
     if node.is_secret || found.len() >= MAX_IMAGES {
         return;
     }
     for (key, value) in node.entries() {
         if found.len() < MAX_IMAGES {
-            found.extend(read_entry(node, key, value));
+            found.extend(read_entry(node, key, value).map(|image| name_by_keys(image, own_key, key)));
         }
-        collect(value, found);
+        collect(value, Some(key), found);
     }
     for item in node.items() {
-        collect(item, found);
+        collect(item, Some(""), found);
     }
+}
+
+/// Names an image without a repository: `redis.image.tag` and `redisImageTag` are both Redis's.
+fn name_by_keys(mut image: Image, parent_key: Option<&str>, key: &str) -> Image {
+    let key = key.to_ascii_lowercase();
+    let prefix = key.split_once("image").map_or("", |(prefix, _)| prefix.trim_end_matches(['_', '-']));
+    if parent_key.is_none() && prefix.is_empty() {
+        image.place = ImagePlace::TopLevel;
+    } else if image.name.is_empty() {
+        let name = if prefix.is_empty() { parent_key.unwrap_or_default() } else { prefix };
+        image.name = if is_harmless("image", name) { name.to_owned() } else { String::new() };
+    }
+    image
 }
 
 /// Reads `image: shop:1.0`, Helm's `image: { repository: shop, tag: 1.0 }` and `imageTag`, and Kustomize's `newTag`.

@@ -21,15 +21,17 @@ fn read(text: &str, before: Option<&str>) -> PayloadChanges {
 }
 
 #[test]
-fn version_is_the_tag_of_the_only_image_or_of_the_named_one() {
+fn tag_of_another_image_than_the_projects_comes_with_its_name() {
     let commit = "4f2a91c6d83b05e7a19c4d2f60b8e375c9a1d04e";
     let with_sidecar = ["registry.example:5000/acme/shop:3.2.0", "redis:7.4.1"];
     for (images, artifact, project, expected) in [
-        (&["search:1.1.0"][..], None, "api", Some("1.1.0")),
-        (&["search:1.1.0"], Some(commit), "api", Some("1.1.0")),
-        (&["web:2.0", "worker:2.0"], Some(commit), "api", Some("2.0")),
+        (&["search:1.1.0"][..], None, "api", Some("search 1.1.0")),
+        (&["search:1.1.0"], Some(commit), "api", Some("search 1.1.0")),
+        (&["postgres:15"], Some("3.2.0"), "api", Some("3.2.0")),
+        (&["web:2.0", "worker:2.0"], Some(commit), "api", Some("web, worker 2.0")),
+        (&["a02-server:2.1.0", "redis:7.4.1"], None, "a02", Some("a02-server 2.1.0")),
         (&with_sidecar, Some("shop:3.2.0"), "api", Some("3.2.0")),
-        (&with_sidecar, Some("3.2.0"), "api", Some("3.2.0")),
+        (&with_sidecar, Some("latest"), "shop", Some("3.2.0")),
         (&with_sidecar, Some(commit), "shop", Some("3.2.0")),
         (&with_sidecar, Some(commit), "api", Some("4f2a91c")),
         (&with_sidecar, None, "api", None),
@@ -37,14 +39,32 @@ fn version_is_the_tag_of_the_only_image_or_of_the_named_one() {
         (&["shop:latest"], Some(commit), "shop", Some("4f2a91c")),
         (&["shop:3.2.0", "busybox"], None, "shop", Some("3.2.0")),
     ] {
-        let version = read(&deployment(images), None).images().version(artifact, Some(project));
+        let version = read(&deployment(images), None).images().version(artifact, &["storefront", project]);
         assert_eq!(version.as_deref(), expected, "{images:?}, {artifact:?}, {project}");
     }
 }
 
 #[test]
+fn top_level_image_of_values_is_the_projects_and_another_is_named_by_its_key() {
+    for (values, artifact, expected) in [
+        ("image: { tag: 3.1.0 }\nredis: { image: { tag: 7.2.4 } }", None, "3.1.0"),
+        ("redis: { image: { tag: 7.2.4 } }", Some("5.1.0"), "5.1.0"),
+        ("redis: { image: { tag: 7.2.4 } }", None, "redis 7.2.4"),
+        ("redisImageTag: 7.2.4", None, "redis 7.2.4"),
+    ] {
+        assert_eq!(read(values, None).images().version(artifact, &["shop"]).unwrap(), expected, "{values}");
+    }
+}
+
+#[test]
+fn stored_image_without_a_name_is_not_shown() {
+    let stored: ReleaseImages = serde_json::from_str(r#"[{ "name": "", "version": "7.2.4" }]"#).unwrap();
+    assert_eq!((stored.version(None, &["shop"]), stored.has_places()), (None, false));
+}
+
+#[test]
 fn values_of_a_chart_have_images_and_secrets_have_none() {
-    let version = |text| read(text, None).images().version(None, Some("shop"));
+    let version = |text| read(text, None).images().version(None, &["shop"]);
     assert_eq!(version("image: { tag: 1.4.2 }\npullImage: true\n").unwrap(), "1.4.2");
     let both = "image: { repository: acme/shop, tag: 1.4.2 }\nredis: { image: { repository: redis, tag: 7.4.1 } }\n";
     assert_eq!(version(both).unwrap(), "1.4.2");
@@ -58,15 +78,15 @@ fn values_of_a_chart_have_images_and_secrets_have_none() {
 fn sidecar_does_not_stand_in_for_an_image_without_a_tag() {
     for image in ["{ repository: acme/shop }", "{ repository: acme/shop, tag: '' }", "'${IMAGE}'"] {
         let values = read(&format!("image: {image}\nredis: {{ image: {{ tag: 7.4.1 }} }}\n"), None);
-        assert_eq!(values.images().version(Some("shop:3.2.0"), Some("shop")).unwrap(), "3.2.0", "{image}");
-        assert_eq!(values.images().version(None, Some("shop")), None, "{image}");
+        assert_eq!(values.images().version(Some("shop:3.2.0"), &["shop"]).unwrap(), "3.2.0", "{image}");
+        assert_eq!(values.images().version(None, &["shop"]), None, "{image}");
     }
 }
 
 #[test]
 fn a_tag_can_have_a_key_of_its_own() {
     for text in ["imageTag: 1.4.2\n", "images: [{ name: shop, newTag: 1.4.2 }, { name: redis, newTag: 7.4.1 }]\n"] {
-        assert_eq!(read(text, None).images().version(None, Some("shop")).unwrap(), "1.4.2", "{text}");
+        assert_eq!(read(text, None).images().version(None, &["shop"]).unwrap(), "1.4.2", "{text}");
     }
 }
 
@@ -77,13 +97,12 @@ fn an_artifact_is_shortened_to_its_tag_or_the_start_of_its_hash() {
         ("1.4.1", "1.4.1"),
         ("202701041200", "202701041200"),
         ("registry.example:5000/api:1.4.1", "1.4.1"),
-        ("registry.example:5000/api", "registry.example:5000/api"),
         ("4f2a91c6d83b05e7a19c4d2f60b8e375c9a1d04e", "4f2a91c"),
         (&digest, "ab12ab1"),
         (&format!("api@{digest}"), "ab12ab1"),
         (&format!("api:2.0@{digest}"), "2.0"),
     ] {
-        assert_eq!(ReleaseImages::default().version(Some(artifact), None).unwrap(), expected);
+        assert_eq!(ReleaseImages::default().version(Some(artifact), &[]).unwrap(), expected);
     }
 }
 

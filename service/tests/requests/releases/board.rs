@@ -164,12 +164,12 @@ async fn the_version_is_what_a_release_contains_also_if_it_was_stored_without_it
     assert_eq!(version(&deployed().await), "3.2.0");
 
     let tx = scene.system().store.write().await.unwrap();
-    Entity::update_many().col_expr(Column::Images, Expr::value(None::<String>)).exec(&*tx).await.unwrap();
+    Entity::update_many().col_expr(Column::Images, Expr::value(r#"[{"name":"","version":"7.4.1"}]"#)).exec(&*tx).await.unwrap();
     tx.commit().await.unwrap();
     let release = deployed().await;
     assert_eq!(version(&release), "3.2.0");
     let stored = Entity::find_by_id(release.id.0).one(&*scene.system().store.read().await.unwrap()).await.unwrap();
-    assert!(stored.unwrap().images.is_some(), "the payload is read only once");
+    assert!(stored.unwrap().images.unwrap().contains("3.2.0"), "the payload is read only once");
 }
 
 #[tokio::test]

@@ -3,9 +3,13 @@ import { readFileSync, readdirSync } from "node:fs";
 import type { Page } from "@playwright/test";
 import { expect, signIn, test as base } from "../fixtures";
 import { expectAccessible } from "../support/axe";
+import { addLongTexts } from "../support/long-texts";
 import { openStaticTab, showHtml } from "../support/static-tab";
 
-const test = base.extend({ server: async ({ demo }, use) => use(demo) });
+const test = base.extend<object, { longTexts: void }>({
+  longTexts: [async ({ demo }, use) => use(await addLongTexts(demo.url)), { scope: "worker", auto: true }],
+  server: async ({ demo }, use) => use(demo),
+});
 
 const PHONE = { width: 390, height: 844 };
 const UNKNOWN_ID = "0193a5f0-0000-7000-8000-000000000000";
@@ -176,7 +180,18 @@ async function createServiceAccountPaths(page: Page): Promise<string[]> {
 }
 
 const signInAs = (page: Page, person: string) => signIn(page, { email: `${person}@northwind.example`, password: "northwind-demo" });
-const horizontalOverflow = (page: Page) => page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
+
+/** Measures at the top and at the bottom, because styles can depend on the scroll position. */
+async function horizontalOverflow(page: Page): Promise<number> {
+  const found = [];
+  for (const top of [1e6, 0]) {
+    await page.evaluate((top) => scrollTo({ top, behavior: "instant" }), top);
+    // Without JavaScript, a page has no animation frames to wait for. A screenshot makes it draw one.
+    await page.screenshot({ clip: { x: 0, y: 0, width: 1, height: 1 } });
+    found.push(await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth));
+  }
+  return Math.max(...found);
+}
 
 /** Expects a title and exactly one `h1`. */
 function expectHeadings(path: string, html: string) {

@@ -20,6 +20,13 @@ part_lint() {
   check "The scripts for pictures and benchmarks parse" parse_browser_scripts
   check "At most $MAX_BROWSER_RUNS runs in the browser" limit_browser_runs
   check "The script that copies the sources" node --test script/lib/test/copy-sources.test.mjs
+  ensure_tailwind
+  check "Every class has a style" find_unstyled_classes
+}
+
+find_unstyled_classes() {
+  node_modules/.bin/tailwindcss --minify --input style/tailwind.css --output "$TEMP/styles.css" &&
+    node script/lib/test/unstyled-classes.mjs "$TEMP/styles.css"
 }
 
 # These scripts run as CommonJS, unlike the tests that share their files, so they can't use import.meta.

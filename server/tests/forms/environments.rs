@@ -106,7 +106,7 @@ async fn freeze_all_of_production(owner: &Page, rest: &Rest) {
     assert_eq!(rest.get("/schedules").await["items"][0]["environments"], json!(["production"]));
 
     owner.follow("Edit").await;
-    let targets = owner.group("In").find("label:has([type=checkbox])");
+    let targets = owner.group("Bound to").find("label:has([type=checkbox])");
     assert_eq!(targets.texts(), ["All production, including later environments"]);
 }
 

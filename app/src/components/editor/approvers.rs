@@ -75,5 +75,5 @@ pub(super) fn ApproverNames(groups: Vec<ApproverGroup>) -> impl IntoView {
         let unnamed = (unnamed > 0).then(|| t!(preview.more_unnamed, count = unnamed));
         view! { " " <details class="more-names"><summary>{summary}</summary>{others.join(", ")}{unnamed}</details> }
     });
-    view! { <div>{names.join(", ")}{more}</div> }.into_any()
+    view! { <div class="wrap-anywhere">{names.join(", ")}{more}</div> }.into_any()
 }

@@ -27,7 +27,7 @@ pub fn ArchivePolicyCard(
         view! { <ChangeReasonField id="archive-reason" submitted_value=submitted.value("reason", "") error=submitted.error("reason") /> }
     });
     view! {
-        <Card title=t!(policies.archive_title) class="danger-zone">
+        <Card title=t!(policies.archive_title)>
             <div class="flex flex-wrap items-center justify-between gap-3">
                 <p class="flex-1 basis-64 text-muted">{t!(policies.archive_hint)}</p>
                 <Button opens="archive" variant=Variant::DangerQuiet icon=Glyph::Archive>{t!(policies.archive_open)}</Button>

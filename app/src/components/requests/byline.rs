@@ -46,7 +46,7 @@ pub fn Byline(
     let tickets = request.tickets.into_iter().map(ticket).collect_view();
     let is_news = |artifact: &String| artifact.rsplit(':').next() != version.as_deref();
     view! {
-        <p class="row-meta request-by">
+        <p class="row-meta">
             {action.map(|action| view! { <span class="request-action">{action}</span> })}
             <span><bdi>{reveal_hidden(&request.requester.name).0}</bdi> {via}</span>
             <span>{moment.ago(request.created_at)}</span>

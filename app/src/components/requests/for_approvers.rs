@@ -12,7 +12,7 @@ pub fn PolicyDescriptions(policies: Vec<PolicyNote>) -> impl IntoView {
     let item = |PolicyNote { id, name, description, .. }| {
         view! {
             <li>
-                <a class="link-quiet font-medium" href=format!("/approval-policies/{id}")>{reveal_hidden(&name).0}</a>
+                <a class="font-medium" href=format!("/approval-policies/{id}")>{reveal_hidden(&name).0}</a>
                 <Markdown text=description />
             </li>
         }

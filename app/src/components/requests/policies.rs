@@ -44,7 +44,7 @@ pub fn PolicyList(
         policies.into_iter().map(|policy| view! { <EnforcedPolicy policy pending bypassed /> }).collect_view();
     let observed = observed.iter().map(|policy| observed_policy(policy, &refusals)).collect_view();
     let finish = finish.map(|finish| view! { <div class="policy"><SuggestedApproversLine finish /></div> });
-    view! { <div class="policies">{finish} {enforced} {observed}</div> }.into_any()
+    view! { <div>{finish} {enforced} {observed}</div> }.into_any()
 }
 
 /// Shows one enforced policy with its requirements and eligible approvers.
@@ -129,7 +129,7 @@ fn policy_header(policy: &PolicyProgress, badge: AnyView) -> impl IntoView + use
     view! {
         <div class="policy-head">
             <div>
-                <a class="policy-name link-quiet" href=format!("/approval-policies/{}", policy.id)>{policy.name.clone()}</a>
+                <a class="policy-name" href=format!("/approval-policies/{}", policy.id)>{policy.name.clone()}</a>
                 <span class="policy-why">{t!(request.policy_version, version = policy.version)}</span>
                 {policy.stage.map(|stage| view! { <span class="policy-why">" · " {t!(timing.stage, stage)}</span> })}
             </div>

@@ -51,7 +51,7 @@ impl ApprovalProgress {
         let met = approvers.into_iter().chain(teams).map(|name| approved_by(reveal_hidden(&name).0));
         let waiting = self.waiting.iter().map(|name| t!(request.slot_waiting, name = reveal_hidden(name).0).into_any());
         let slot = |(index, text): (usize, AnyView)| view! { {(index > 0).then_some(" · ")} {text} };
-        view! { <span class="slots">{met.chain(waiting).enumerate().map(slot).collect_view()}</span> }.into_any()
+        view! { <span>{met.chain(waiting).enumerate().map(slot).collect_view()}</span> }.into_any()
     }
 }
 
@@ -93,7 +93,7 @@ pub fn ProgressLine(progress: ApprovalProgress) -> impl IntoView {
                 (Some(yours), Some(others)) => Some(t!(checks.you_and_others, yours, others)),
                 (yours, others) => yours.or(others),
             };
-            text.map(|text| view! { <span class="slots"><VisuallyHidden>{t!(checks.waiting)}</VisuallyHidden> <bdi>{text}</bdi></span> }).into_any()
+            text.map(|text| view! { <span><VisuallyHidden>{t!(checks.waiting)}</VisuallyHidden> <bdi>{text}</bdi></span> }).into_any()
         }
         None => progress.slot_list(Vec::new()),
     };

@@ -67,7 +67,7 @@ pub fn RequestRow(
     let reason = one_line(&request.reason);
     let action_and_target = match request.action {
         Action::BreakGlassInitiate => headline(&request).into_any(),
-        _ => view! { <span class="row-verb">{format!("{} ", request.verb)}</span> <TargetName target=request.target.clone() /> }.into_any(),
+        _ => view! { <span>{format!("{} ", request.verb)}</span> <TargetName target=request.target.clone() /> }.into_any(),
     };
     let approvers = approver_names(&request)
         .map(|names| view! { <span class="row-approvers">{t!(inbox.approved_by, names)}</span> });

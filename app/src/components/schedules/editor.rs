@@ -111,14 +111,11 @@ fn coverage_card(form: FormHandle, fields: ScheduleForm, places: Vec<Choice>) ->
     view! {
         <Card id="bindings" title=t!(schedules.coverage_title)>
             <div class="form schedule-covers">
-                <div class="policy-sentence">
-                    <span>{t!(schedules.sentence_freeze)}</span>
-                    <Field name="covers" label=t!(schedules.covers)><Select choices=modes selected=covers /></Field>
-                </div>
+                <Field name="covers" label=t!(schedules.covers)><Select choices=modes selected=covers /></Field>
                 <div class="schedule-actions">
                     <CheckboxGroup name="actions[]" legend=t!(schedules.actions) choices selected=chosen error />
                 </div>
-                <ResourceField form name="places" legend=t!(schedules.sentence_in) kind choices=all selected=bound hint=t!(schedules.places_hint) />
+                <ResourceField form name="places" legend=t!(schedules.places) kind choices=all selected=bound hint=t!(schedules.places_hint) />
                 <Disclosure summary=t!(schedules.only_observe) open=has_observed>
                     <ResourceField form name="observed" legend=t!(schedules.observed_places) kind choices=places selected=observed shares_suggestions=true />
                 </Disclosure>

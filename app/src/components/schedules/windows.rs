@@ -6,7 +6,7 @@ use words::view;
 
 use crate::components::file_text::FileText;
 use crate::form::FormHandle;
-use crate::kit::{Button, Card, Choice, Disclosure, Field, Glyph, Select, Size, TextArea, TextInput, Variant};
+use crate::kit::{Button, Card, Choice, Disclosure, Field, FormRow, Glyph, Select, Size, TextArea, TextInput, Variant};
 use crate::server_functions::schedules::fields::WindowFields;
 use crate::server_functions::schedules::repeat::{CHOICES, CUSTOM, EVERY_WEEK};
 
@@ -58,38 +58,36 @@ fn window_row(form: FormHandle, index: usize, row: WindowFields, autofocus: bool
     view! {
         <fieldset class="window">
             <legend class="sr-only">{t!(schedules.window_number, number)}</legend>
-            <div class="policy-sentence">
+            <FormRow>
                 <Field name="windowKind[]" id=id("kind") label=t!(schedules.kind)>
                     <Select choices=kinds selected=row.kind />
                 </Field>
                 <Field name="windowRepeat[]" id=id("repeat") label=t!(schedules.repeat) error=error("repeat") class="window-repeat">
                     <Select choices=repeats selected=row.repeat />
                 </Field>
-                <div class="policy-part">
-                    <span>{t!(schedules.sentence_from)}</span>
-                    <Field name="windowFromDay[]" id=id("fromDay") label=t!(schedules.from_day) class="window-weekly">
-                        <Select choices=days() selected=row.from_day />
-                    </Field>
-                    <Field name="windowFromTime[]" id=id("fromTime") label=t!(schedules.from_hour) error=error("fromTime") class="window-weekly">
-                        <TextInput kind="time" value=row.from_time autofocus />
-                    </Field>
-                    <Field name="windowStart[]" id=id("start") label=t!(schedules.start) error=error("start") class="window-dated">
-                        <TextInput kind="datetime-local" value=row.start />
-                    </Field>
-                </div>
-                <div class="policy-part">
-                    <span>{t!(schedules.sentence_until)}</span>
-                    <Field name="windowUntilDay[]" id=id("untilDay") label=t!(schedules.until_day) class="window-weekly">
-                        <Select choices=days() selected=row.until_day />
-                    </Field>
-                    <Field name="windowUntilTime[]" id=id("untilTime") label=t!(schedules.until_hour) error=error("untilTime") class="window-weekly">
-                        <TextInput kind="time" value=row.until_time />
-                    </Field>
-                    <Field name="windowEnd[]" id=id("end") label=t!(schedules.end) error=error("end") class="window-dated">
-                        <TextInput kind="datetime-local" value=row.end />
-                    </Field>
-                </div>
-            </div>
+            </FormRow>
+            <FormRow>
+                <Field name="windowFromDay[]" id=id("fromDay") label=t!(schedules.from_day) class="window-weekly">
+                    <Select choices=days() selected=row.from_day />
+                </Field>
+                <Field name="windowFromTime[]" id=id("fromTime") label=t!(schedules.from_hour) error=error("fromTime") class="window-weekly">
+                    <TextInput kind="time" value=row.from_time autofocus />
+                </Field>
+                <Field name="windowStart[]" id=id("start") label=t!(schedules.start) error=error("start") class="window-dated">
+                    <TextInput kind="datetime-local" value=row.start />
+                </Field>
+            </FormRow>
+            <FormRow>
+                <Field name="windowUntilDay[]" id=id("untilDay") label=t!(schedules.until_day) class="window-weekly">
+                    <Select choices=days() selected=row.until_day />
+                </Field>
+                <Field name="windowUntilTime[]" id=id("untilTime") label=t!(schedules.until_hour) error=error("untilTime") class="window-weekly">
+                    <TextInput kind="time" value=row.until_time />
+                </Field>
+                <Field name="windowEnd[]" id=id("end") label=t!(schedules.end) error=error("end") class="window-dated">
+                    <TextInput kind="datetime-local" value=row.end />
+                </Field>
+            </FormRow>
             <Field name="windowRule[]" id=id("rule") label=t!(schedules.rule) class="window-rule">
                 <TextInput value=row.rule mono=true placeholder="FREQ=MONTHLY;INTERVAL=3;BYMONTHDAY=-1" />
             </Field>

@@ -9,7 +9,7 @@ use crate::kit::{Button, Card, Dialog, DialogFooter, Form, Glyph, Variant};
 #[component]
 pub fn DangerCard(#[prop(into)] title: String, #[prop(into)] text: String, children: Children) -> impl IntoView {
     view! {
-        <Card title class="danger-zone">
+        <Card title>
             <div class="flex flex-wrap items-center justify-between gap-3">
                 <p class="flex-1 basis-64 text-muted">{text}</p>
                 {children()}

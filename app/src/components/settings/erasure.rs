@@ -14,7 +14,7 @@ pub fn EraseCard(member: MemberView) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<EraseMember>());
     let labels = [("memberName", t!(members.erase_name)), ("reason", t!(members.erase_reason))];
     view! {
-        <Card title=t!(members.erase) class="danger-zone">
+        <Card title=t!(members.erase)>
             <p class="mb-5 text-muted">
                 {t!(members.erase_text)}
             </p>

@@ -41,7 +41,7 @@ pub(super) fn MatchedPolicy(policy: SimulatedPolicy, standing: SimulatedStanding
         <div class="policy">
             <div class="policy-head">
                 <div>
-                    <a class="policy-name link-quiet" href=format!("/approval-policies/{}", policy.id)>{policy.name}</a>
+                    <a class="policy-name" href=format!("/approval-policies/{}", policy.id)>{policy.name}</a>
                     <span class="policy-why">{t!(simulator.policy_version, version = policy.version)}</span>
                 </div>
                 {badge}
@@ -92,7 +92,7 @@ pub(super) fn UnmatchedPolicy(policy: SimulatedPolicy) -> impl IntoView {
         <div class="policy">
             <div class="policy-head">
                 <div>
-                    <a class="policy-name link-quiet" href=format!("/approval-policies/{}", policy.id)>{policy.name}</a>
+                    <a class="policy-name" href=format!("/approval-policies/{}", policy.id)>{policy.name}</a>
                     <span class="policy-why">{t!(simulator.policy_version, version = policy.version)}</span>
                 </div>
             </div>

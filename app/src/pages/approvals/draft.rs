@@ -74,11 +74,11 @@ pub(super) fn render(DraftPageData { draft, payload, moment }: DraftPageData) ->
     let byline = t!(draft.byline, name);
     view! {
         <Title text=title.clone() />
-        <div class="page page-request">
+        <div class="page">
             <div class="request">
                 <div class="request-head">
                     <PageHeader title breadcrumb=vec![Crumb::new(t!(inbox.title), "/approvals")] badges=view! { <Badge large=true>{t!(draft.badge)}</Badge> }.into_any() />
-                    <p class="row-meta request-by">{byline}</p>
+                    <p class="row-meta">{byline}</p>
                 </div>
                 <Card title=t!(draft.title)>
                     <div class="grid gap-3">

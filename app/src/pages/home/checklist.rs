@@ -37,7 +37,7 @@ pub fn Checklist(title: &'static str, steps: Vec<SetupStep>) -> impl IntoView {
     let items = items.collect_view();
     view! {
         <Card title description flush=true>
-            <ol class="steps">{items}</ol>
+            <ol>{items}</ol>
         </Card>
         {opens_editor.then(|| view! { <PrefetchEditor /> })}
     }

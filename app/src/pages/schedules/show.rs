@@ -120,7 +120,7 @@ fn archive_card(id: ScheduleId, name: &str) -> AnyView {
     let (submitted_value, error) = (submitted.value("reason", ""), submitted.error("reason"));
     let title = t!(policies.archive_question, name);
     view! {
-        <Card title=t!(schedules.archive) class="danger-zone">
+        <Card title=t!(schedules.archive)>
             <div class="flex flex-wrap items-center justify-between gap-3">
                 <p class="flex-1 basis-64 text-muted">{t!(schedules.archive_text)}</p>
                 <Button opens="archive" variant=Variant::DangerQuiet icon=Glyph::Archive>{t!(schedules.archive_open)}</Button>

@@ -87,7 +87,7 @@ pub fn SimulatorForm(
                     <div><Button name="add" value="1" size=Size::Small icon=Glyph::Plus>{t!(simulator.add_review)}</Button></div>
                 </div>
             </Card>
-            <div class="save-bar">
+            <div class="actions">
                 <Button variant=Variant::Primary icon=Glyph::Play>{t!(simulator.submit)}</Button>
                 <LinkButton href="/simulator" variant=Variant::Ghost>{t!(simulator.start_over)}</LinkButton>
             </div>

@@ -211,7 +211,7 @@ pub fn Checks(facts: CheckFacts) -> impl IntoView {
     let mut checks: Vec<Check> = sources.iter().flat_map(|source| source(&facts)).collect();
     checks.sort_by_key(|check| check.state);
     let lines = Vec::from_iter(checks.into_iter().map(Check::render));
-    let lines = (!lines.is_empty()).then(|| view! { <ul class="checks">{lines}</ul> });
+    let lines = (!lines.is_empty()).then(|| view! { <ul>{lines}</ul> });
     view! {
         <section class="card zone">
             <h2 class="sr-only">{t!(checks.title)}</h2>

@@ -275,7 +275,7 @@ impl Violation {
         Self::new(Self::NO_ACCESS_CODE, message, None)
     }
 
-    /// The caller can't download a restricted target's payload, because it has secrets.
+    /// The caller can't download a payload, because it has secrets.
     pub fn hidden_values() -> Self {
         Self::no_access(t!(grants.hidden_values))
     }

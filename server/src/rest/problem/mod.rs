@@ -117,6 +117,9 @@ impl From<Error> for Problem {
                 error.log("failed to serve a REST call");
                 Self::new(kind, t!(problems.went_wrong))
             }
+            Error::Refused(Refusal::Violations(all)) if all.contains(&Violation::hidden_values()) => {
+                Self::new(kind, t!(problems.payload_has_secrets))
+            }
             _ if *kind == kinds::NO_ACCESS => Self::new(kind, t!(problems.target_restricted)),
             other => Self::new(kind, other.to_string()),
         };

@@ -87,7 +87,7 @@ test("a comment is on the first screen, and a warning that arrives on an open pa
 
   await expect(bo.locator("#approve")).toHaveAttribute("data-live", /^1 /);
   const dialog = await openDialog(bo, bo.getByRole("button", APPROVE), `Approve #${number}?`);
-  await expect(dialog).toContainText("Ana requested changes.");
+  await expect(dialog).toContainText("Ana requested changes: ");
   await dialog.getByRole("button", { name: /^Yes, approve/ }).click();
   await expectNotice(bo, `You approved #${number}.`);
   expect((await rest.get(`/requests/${id}`)).reviews[0].comment).toBe("Checked the backup.");

@@ -112,6 +112,7 @@ mod m0092_makers;
 mod m0093_content_digests;
 mod m0094_plans_of_any_token;
 mod m0095_database_identity;
+mod m0096_rejected_artifacts;
 mod postgres_faults;
 mod postgres_options;
 
@@ -219,6 +220,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0093_content_digests::Migration),
             Box::new(m0094_plans_of_any_token::Migration),
             Box::new(m0095_database_identity::Migration),
+            Box::new(m0096_rejected_artifacts::Migration),
         ]
     }
 }

@@ -123,6 +123,7 @@ fn describe_mismatch(first: &Element, other: &Element) -> Option<&'static str> {
     if differs("data-action") {
         Some(t!(inbox.different_action))
     } else {
-        differs("data-digest").then_some(t!(inbox.different_payload))
+        let is_same_run = first.has_attribute("data-run") && !differs("data-run");
+        (differs("data-digest") && !is_same_run).then_some(t!(inbox.different_payload))
     }
 }

@@ -25,8 +25,7 @@ pub enum ProgressChange {
 /// Summarizes a request's progress: "approved by Ana · needs 1 approval from SRE (Gate) · 6 d 23 h left".
 pub fn status_summary(request: &RequestView, now: Option<Timestamp>) -> String {
     let mut parts = Vec::new();
-    let approved = request.reviews.iter().filter(|review| review.verdict == Verdict::Approve);
-    let approved: Vec<String> = approved.map(|review| sanitize(&review.reviewer_label())).collect();
+    let approved: Vec<String> = request.counted_approvals().map(|review| sanitize(&review.reviewer_label())).collect();
     if !approved.is_empty() {
         parts.push(t!(requests.approved_by, approvers = join_names(&approved)));
     }

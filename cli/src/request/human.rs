@@ -85,7 +85,10 @@ pub(super) fn print_with(
         description.lines().try_for_each(|line| writeln!(out, "    {DIM}{}{DIM:#}", sanitize(line)))?;
         policy.history().try_for_each(|line| writeln!(out, "    {}", sanitize(line)))?;
     }
-    request.reviews.iter().try_for_each(|review| print_review(review, out))?;
+    request
+        .reviews
+        .iter()
+        .try_for_each(|review| print_review(review, request.describe_uncounted(review.by.id), out))?;
     request.context.progress.iter().try_for_each(|progress| print_progress(progress, &request.policies, out))?;
     if let Some(finish) = request.finish.as_ref().filter(|finish| !finish.members.is_empty()) {
         writeln!(out, "  {}", t!(requests.can_be_approved_by, approvers = sanitize(&finish.description)))?;
@@ -160,6 +163,9 @@ fn print_warnings(request: &RequestWithContext, out: &mut dyn Write) -> io::Resu
         lines.push(format!("{} {}", rejection.describe(), rejection.review.comment));
     }
     if let Some(rejection) = &context.included_rejection {
+        lines.push(format!("{} {}", rejection.describe(), rejection.review.comment));
+    }
+    if let Some(rejection) = &context.artifact_rejection {
         lines.push(format!("{} {}", rejection.describe(), rejection.review.comment));
     }
     lines.iter().try_for_each(|line| writeln!(out, "  {YELLOW}{}{YELLOW:#}", sanitize(line.trim_end())))
@@ -274,13 +280,15 @@ fn print_policy(policy: &PolicyProgress, out: &mut dyn Write) -> io::Result<()> 
         .try_for_each(|reason| writeln!(out, "    {RED}{}{RED:#}: {}", t!(common.no_one_can_approve), sanitize(reason)))
 }
 
-fn print_review(review: &ReviewView, out: &mut dyn Write) -> io::Result<()> {
+fn print_review(review: &ReviewView, uncounted: Option<String>, out: &mut dyn Write) -> io::Result<()> {
     let (colour, verdict) = match review.verdict {
+        Verdict::Approve if uncounted.is_some() => (DIM, t!(requests.approved)),
         Verdict::Approve => (GREEN, t!(requests.approved)),
         Verdict::Reject => (RED, t!(requests.rejected)),
     };
+    let mark = uncounted.map(|text| format!(" ({})", sanitize(&text))).unwrap_or_default();
     let comment = if review.comment.is_empty() { String::new() } else { format!(": {}", sanitize(&review.comment)) };
-    writeln!(out, "  {} {colour}{verdict}{colour:#}{comment}", sanitize(&review.reviewer_label()))
+    writeln!(out, "  {} {colour}{verdict}{colour:#}{mark}{comment}", sanitize(&review.reviewer_label()))
 }
 
 pub(super) fn state_word(state: StateName) -> &'static str {

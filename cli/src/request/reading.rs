@@ -19,25 +19,19 @@ const MAX_COMMENT_CHARS: usize = 400;
 /// A request, with what further calls tell about it.
 pub struct Reading {
     pub request: RequestWithContext,
-    pub discussion: DiscussionView,
+    discussion: DiscussionView,
     bound: Vec<String>,
 }
 
 impl Reading {
     pub fn fetch(client: &Client, request: RequestWithContext) -> Result<Self, CliFailure> {
         let bound = bound_lines(client, &request);
-        let mut reading = Self { request: without_advice(request), discussion: DiscussionView::default(), bound };
-        reading.reload_discussion(client)?;
-        Ok(reading)
-    }
-
-    pub fn reload_discussion(&mut self, client: &Client) -> Result<(), CliFailure> {
-        self.discussion = match client.get(&format!("/requests/{}/discussion", self.request.id), &[]) {
-            // The server is too old, or the token lacks the scope.
+        let discussion = match client.get(&format!("/requests/{}/discussion", request.id), &[]) {
+            // The token lacks the scope.
             Err(CliFailure::Refused(_)) => DiscussionView::default(),
             other => other?,
         };
-        Ok(())
+        Ok(Self { request: without_advice(request), discussion, bound })
     }
 
     pub fn print(&self, client: &Client, out: &mut dyn Write) -> io::Result<()> {
@@ -46,7 +40,7 @@ impl Reading {
     }
 
     /// Says who has requested changes, and which.
-    pub fn change_request(&self) -> Option<String> {
+    fn change_request(&self) -> Option<String> {
         let comment = self.discussion.change_request.as_ref()?;
         Some(t!(requests.changes_requested, name = comment.by, text = cut(&comment.text, MAX_COMMENT_CHARS)))
     }

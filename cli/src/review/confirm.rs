@@ -3,7 +3,6 @@
 use crate::output::{YELLOW, is_yes, sanitize};
 use crate::progress::superseded_notice;
 use crate::request::Reading;
-use governance::organization::action::Risk;
 use governance::request::Verdict;
 use std::io::{self, Write};
 
@@ -34,9 +33,5 @@ fn read_answer(question: &str, if_declined: &str, out: &mut dyn Write) -> io::Re
 
 pub(super) fn reasons_to_confirm(reading: &Reading) -> Vec<String> {
     let request = &reading.request;
-    let mut reasons = request.context.reasons_to_confirm();
-    reasons.extend(reading.change_request());
-    reasons.extend(superseded_notice(request));
-    reasons.extend((request.risk == Risk::Critical).then(|| t!(requests.confirm_critical).to_owned()));
-    reasons
+    request.reasons_to_confirm().into_iter().chain(superseded_notice(request)).collect()
 }

@@ -98,7 +98,7 @@ fn prepare_review(
     streams: &mut Streams,
 ) -> io::Result<Option<u8>> {
     let fetched = client.get(&format!("/requests/{id}"), &[]).and_then(|request| Reading::fetch(client, request));
-    let mut reading = match value_or_status(fetched, streams)? {
+    let reading = match value_or_status(fetched, streams)? {
         Ok(reading) => reading,
         Err(status) => return Ok(Some(status)),
     };
@@ -124,19 +124,20 @@ fn prepare_review(
         return Ok(None);
     }
     body.superseded_by = reading.request.superseded_by.as_ref().map(|newer| newer.number);
-    stop_for_new_objection(&mut reading, client, streams)
+    stop_for_new_objection(&reading, client, streams)
 }
 
-/// Returns an exit status if someone has requested changes while the question was open.
-fn stop_for_new_objection(reading: &mut Reading, client: &Client, streams: &mut Streams) -> io::Result<Option<u8>> {
-    let shown = reading.discussion.change_request.clone();
-    if let Err(status) = value_or_status(reading.reload_discussion(client), streams)? {
-        return Ok(Some(status));
-    }
-    if reading.discussion.change_request == shown {
+/// Returns an exit status if an objection has come up while the question was open.
+fn stop_for_new_objection(reading: &Reading, client: &Client, streams: &mut Streams) -> io::Result<Option<u8>> {
+    let path = format!("/requests/{}", reading.request.id);
+    let current: RequestWithContext = match value_or_status(client.get(&path, &[]), streams)? {
+        Ok(current) => current,
+        Err(status) => return Ok(Some(status)),
+    };
+    let shown = &reading.request.context.objections;
+    let Some(objection) = current.context.objections.into_iter().find(|one| !shown.contains(one)) else {
         return Ok(None);
-    }
-    let Some(objection) = reading.change_request() else { return Ok(None) };
+    };
     writeln!(streams.out, "{} {}", t!(requests.changes_requested_meanwhile), sanitize(&objection))?;
     Ok(Some(exit::REFUSED))
 }

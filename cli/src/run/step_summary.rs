@@ -45,8 +45,7 @@ fn describe_refusal(failure: &str) -> String {
 }
 
 fn describe(request: &RequestWithContext, status: u8, hint: &str) -> String {
-    let approvals = request.reviews.iter().filter(|review| review.verdict == Verdict::Approve);
-    let names = Vec::from_iter(approvals.map(ReviewView::reviewer_label)).join(", ");
+    let names = Vec::from_iter(request.counted_approvals().map(ReviewView::reviewer_label)).join(", ");
     let approvers = if names.is_empty() { t!(run.summary_no_one).to_owned() } else { escape(&names) };
     let (target, result) = (escape(&request.target.name), escape(&describe_outcome(request)));
     let summary = t!(

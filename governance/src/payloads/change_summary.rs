@@ -9,7 +9,7 @@ pub mod phrases;
 
 pub use advice::without_advice;
 pub use heading::Heading;
-pub use images::{Image, ImagePlace, ImageReference, ReleaseImages};
+pub use images::{Image, ImagePlace, ImageReference, ReleaseImages, is_hash};
 pub use outline::{LEG_HEADER, MAX_LEG_BYTES, ReleaseOutline};
 
 use crate::payloads::danger::{Assessment, Danger, Dangers, Doubt};

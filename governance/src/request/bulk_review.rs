@@ -9,12 +9,14 @@ use std::fmt;
 /// The maximum number of requests in a bulk review, small enough to read them all before deciding.
 pub const MAX_BULK_REVIEW_REQUESTS: usize = 50;
 
-/// The action and payload digest that all requests in a bulk review must share. Their targets and reasons can differ,
-/// and are listed for the reviewer.
+/// Requests in a bulk review share their action, and their digest or their pipeline run. Their targets and reasons can
+/// differ, and are listed for the reviewer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct BulkReviewKey {
+pub struct BulkReviewKey<'a> {
     pub action: Action,
     pub digest: Digest,
+    /// The run that an ID token has proved.
+    pub run: Option<&'a str>,
 }
 
 /// The part in which two [`BulkReviewKey`]s differ.
@@ -33,11 +35,12 @@ impl fmt::Display for BulkReviewMismatch {
     }
 }
 
-impl BulkReviewKey {
+impl BulkReviewKey<'_> {
     /// Returns the part that differs from `other`, or `None` if both requests can be reviewed together.
     pub fn difference(self, other: Self) -> Option<BulkReviewMismatch> {
         match self {
             _ if self.action != other.action => Some(BulkReviewMismatch::Action),
+            _ if self.run.is_some() && self.run == other.run => None,
             _ if self.digest != other.digest => Some(BulkReviewMismatch::Payload),
             _ => None,
         }
@@ -53,13 +56,13 @@ impl BulkReviewKey {
     }
 }
 
-impl From<&Request> for BulkReviewKey {
-    fn from(request: &Request) -> Self {
-        Self { action: request.action, digest: request.digest }
+impl<'a> From<&'a Request> for BulkReviewKey<'a> {
+    fn from(request: &'a Request) -> Self {
+        Self { action: request.action, digest: request.digest, run: request.verified_run.run.as_deref() }
     }
 }
 
-/// Checks that there are 1 to [`MAX_BULK_REVIEW_REQUESTS`] requests, all with the same action and payload. Errors are
+/// Checks that there are 1 to [`MAX_BULK_REVIEW_REQUESTS`] requests, all with matching [`BulkReviewKey`]s. Errors are
 /// reported on the field `requests`.
 pub fn check_bulk_review(requests: &[Request]) -> Result<(), FieldErrors> {
     let fail = |message: String| Err(FieldErrors::one("requests", message));
@@ -69,7 +72,7 @@ pub fn check_bulk_review(requests: &[Request]) -> Result<(), FieldErrors> {
     if requests.len() > MAX_BULK_REVIEW_REQUESTS {
         return fail(t!(requests.choose_fewer, max = MAX_BULK_REVIEW_REQUESTS));
     }
-    let keys: Vec<BulkReviewKey> = requests.iter().map(BulkReviewKey::from).collect();
+    let keys: Vec<BulkReviewKey<'_>> = requests.iter().map(BulkReviewKey::from).collect();
     match BulkReviewKey::common_key(&keys) {
         Ok(_) => Ok(()),
         Err(mismatches) => {

@@ -24,7 +24,7 @@
 //! - No newer request supersedes the request.
 //! - The message shows every danger, any artifact, and in full any command that the approval covers.
 //! - The request has one action and one target.
-//! - Everyone who requested changes has approved.
+//! - The request has no objections to confirm, such as a request for changes.
 //!
 //! # Showing every danger
 //!
@@ -52,8 +52,8 @@ pub struct ChatContext {
     pub shows_all_dangers: bool,
     /// Whether the approval covers a command line that the message doesn't show.
     pub has_bound_command: bool,
-    /// Whether someone requested changes, and hasn't reviewed since.
-    pub has_open_change_request: bool,
+    /// Whether an approver must confirm something, such as a request for changes or a rejection.
+    pub has_objections: bool,
 }
 
 /// A reason why a member must decide in Countersign instead of in chat.
@@ -69,7 +69,7 @@ pub enum ChatObstacle {
     BoundCommand,
     /// The approval covers further actions or targets, or an artifact that can hold a secret.
     HiddenDetails,
-    ChangesRequested,
+    Objections,
 }
 
 impl ChatObstacle {
@@ -84,7 +84,7 @@ impl ChatObstacle {
             Self::HiddenDangers => t!(chat.hidden_dangers).to_owned(),
             Self::BoundCommand => t!(chat.bound_command).to_owned(),
             Self::HiddenDetails => t!(chat.hidden_details).to_owned(),
-            Self::ChangesRequested => t!(chat.changes_requested).to_owned(),
+            Self::Objections => t!(chat.objections).to_owned(),
         }
     }
 }
@@ -135,7 +135,7 @@ impl Request {
         } else if self.has_details_hidden_in_chat() {
             Some(ChatObstacle::HiddenDetails)
         } else {
-            context.has_open_change_request.then_some(ChatObstacle::ChangesRequested)
+            context.has_objections.then_some(ChatObstacle::Objections)
         }
     }
 

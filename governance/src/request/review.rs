@@ -72,6 +72,14 @@ impl Request {
         Ok(self.record_review(&input, confirmed, facts, now))
     }
 
+    /// Whether the member can review the request now, in their own name or as a delegate.
+    pub fn awaits_review_by(&self, member: MemberId, facts: &Facts, now: Timestamp) -> bool {
+        let can_review = |reviewer: Approval| {
+            self.check_can_review(reviewer, facts, now).is_ok() && self.check_turn(reviewer, &facts.roster).is_ok()
+        };
+        self.review_options(member, &facts.roster).into_iter().any(can_review)
+    }
+
     /// Returns the confirmation that the review needs, if any.
     pub(crate) fn check_review(
         &self,

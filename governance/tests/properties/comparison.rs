@@ -83,7 +83,7 @@ fn runs(policies: [&Policy; 2], attempt: &Attempt) -> bool {
         requires_second_factor: false,
         shows_all_dangers: true,
         has_bound_command: false,
-        has_open_change_request: false,
+        has_objections: false,
     };
     let mut request = opened.request;
     // The second round is for approvers whose stage wasn't open yet.

@@ -35,14 +35,14 @@ fn error_names_each_request_with_a_different_payload_or_action() {
     let message = batch_error(&[request_with_number(7, |_| {}), payload, request_with_number(3, |_| {}), action]);
     assert_eq!(
         message,
-        "all requests must have the same action and payload. Unlike #7, #8 has a different payload, #9 has a different \
+        "all requests must have the same action, and the same payload or pipeline run. Unlike #7, #8 has a different payload, #9 has a different \
          action"
     );
 }
 
 #[test]
 fn absent_payload_equals_only_another_absent_payload() {
-    let none = BulkReviewKey { action: Action::ClusterRestart, digest: digest(None) };
+    let none = BulkReviewKey { action: Action::ClusterRestart, digest: digest(None), run: None };
     let some = BulkReviewKey { digest: Digest::compute("{}"), ..none };
     assert_eq!(none.difference(none), None);
     assert_eq!(none.difference(some), Some(BulkReviewMismatch::Payload));
@@ -50,10 +50,22 @@ fn absent_payload_equals_only_another_absent_payload() {
 }
 
 #[test]
+fn only_one_proved_run_joins_different_payloads() {
+    let eu = BulkReviewKey { action: Action::ReleaseDeploy, digest: Digest::compute("eu"), run: Some("runs/7") };
+    let us = BulkReviewKey { digest: Digest::compute("us"), ..eu };
+    assert_eq!(eu.difference(us), None);
+    assert_eq!(eu.difference(BulkReviewKey { run: Some("runs/8"), ..us }), Some(BulkReviewMismatch::Payload));
+    assert_eq!(
+        eu.difference(BulkReviewKey { action: Action::RollbackExecute, ..us }),
+        Some(BulkReviewMismatch::Action)
+    );
+}
+
+#[test]
 fn different_actions_cannot_be_batched_even_without_a_payload() {
     for action in Action::BUILT_IN {
         for other in Action::BUILT_IN {
-            let [one, two] = [action, other].map(|action| BulkReviewKey { action, digest: digest(None) });
+            let [one, two] = [action, other].map(|action| BulkReviewKey { action, digest: digest(None), run: None });
             assert_eq!(one.difference(two).is_none(), action == other, "{action} and {other}");
         }
     }

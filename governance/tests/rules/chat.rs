@@ -16,7 +16,7 @@ const CLEAR: ChatContext = ChatContext {
     requires_second_factor: false,
     shows_all_dangers: true,
     has_bound_command: false,
-    has_open_change_request: false,
+    has_objections: false,
 };
 
 fn chat_policy(count: u32) -> Policy {
@@ -79,13 +79,7 @@ fn obstacles_stop_approving_and_some_stop_rejecting() {
             ChatObstacle::HiddenDangers,
             true,
         ),
-        (
-            vec![chat_policy(1)],
-            ChatContext { has_open_change_request: true, ..CLEAR },
-            None,
-            ChatObstacle::ChangesRequested,
-            true,
-        ),
+        (vec![chat_policy(1)], ChatContext { has_objections: true, ..CLEAR }, None, ChatObstacle::Objections, true),
     ];
     for (policies, context, newer, obstacle, can_reject) in cases {
         let facts = org_facts(policies);

@@ -16,6 +16,7 @@ use governance::facts::Facts;
 use governance::ids::RequestId;
 use governance::organization::action::{Action, Risk};
 use governance::payloads::payload::Payload;
+use governance::request::Review;
 use governance::request::{Request, StateName, Verdict};
 use governance::support::markdown::{plain, strip_markdown};
 use governance::timing::time::length_in_words;
@@ -75,6 +76,11 @@ impl RequestBrief {
         let state = request.state_at(now);
         let reviews_with = |verdict: Verdict| request.reviews.iter().filter(move |review| review.verdict == verdict);
         let rejection = reviews_with(Verdict::Reject).next().map(|review| strip_markdown(&review.comment));
+        // Who counted for a finished request was decided then, and not by today's members.
+        let counts = |review: &&Review| {
+            !state.is_open()
+                || request.enforced().any(|one| pool.eligibility(&one.policy, review.attribution()).is_eligible())
+        };
         let needs_approvals = state == StateName::Pending && !request.awaits_break_glass();
         let verdicts = if needs_approvals { request.verdicts(roster) } else { Vec::new() };
         let needs = request.enforced().zip(&verdicts).map(|(matched, verdict)| {
@@ -103,7 +109,10 @@ impl RequestBrief {
             state,
             bypassed: request.session.is_some(),
             missing: GroupedNeed::from_policies(needs),
-            approved_by: reviews_with(Verdict::Approve).map(|review| review.attribution().describe(roster)).collect(),
+            approved_by: reviews_with(Verdict::Approve)
+                .filter(counts)
+                .map(|review| review.attribution().describe(roster))
+                .collect(),
             rejection_comment: rejection.unwrap_or_default(),
             ends_at: request.state.deadline().filter(|_| !state.is_final()),
             url: request_url(base_url, request.id),

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use super::harmless::{is_harmless, is_image_key};
 use super::tree::Node;
 use super::yaml::Documents;
-use governance::payloads::change_summary::{Image, ImagePlace};
 use governance::payloads::change_summary::ReleaseImages;
+use governance::payloads::change_summary::{Image, ImagePlace};
 
 /// Limits the size of what is stored.
 const MAX_IMAGES: usize = 100;

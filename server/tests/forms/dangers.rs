@@ -88,9 +88,9 @@ async fn approving_despite_a_request_for_changes_asks_once_more() {
     assert_eq!(badges.texts()[1..], ["Changes requested", "2 comments"]);
 
     bo.press("Approve #").await;
-    bo.assert_notice("Someone requested changes after you opened this page.");
+    bo.assert_notice("This is new since you opened the page: Ana requested changes: Keep the bucket.");
     let dialog = bo.open_dialog("Approve #", &format!("Approve #{number}?"));
-    dialog.assert_contains("Ana requested changes.");
+    dialog.assert_contains("Ana requested changes: Keep the bucket.");
     bo.save_for_axe();
     dialog.press("Yes, approve").await;
     bo.assert_notice(&format!("You approved #{number}."));

@@ -104,8 +104,10 @@ impl Release {
     fn new(id: RequestId, label: Label, state: StateName, since: Timestamp, facts: &Facts) -> Self {
         let Label { number, is_rollback, reason, project, images, artifact, leg } = label;
         let project = project.and_then(|id| facts.resources.project(id));
-        let names = project.into_iter().flat_map(|project| [&project.slug, &project.name].into_iter().chain(&project.aliases));
-        let version = images.unwrap_or_default().version(artifact.as_deref(), &Vec::from_iter(names.map(String::as_str)));
+        let names =
+            project.into_iter().flat_map(|project| [&project.slug, &project.name].into_iter().chain(&project.aliases));
+        let version =
+            images.unwrap_or_default().version(artifact.as_deref(), &Vec::from_iter(names.map(String::as_str)));
         Self { id, number, is_rollback, reason, version, leg, state, since, progress: None, is_latest: false }
     }
 }

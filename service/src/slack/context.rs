@@ -1,13 +1,13 @@
 //! Loads what a direct message shows of a request. A click loads the same, so both agree on who can decide.
 
-use crate::requests::{ShownChanges, load_brief_without_changes, load_discussions};
+use crate::requests::{ShownChanges, has_objections, load_brief_without_changes};
 use crate::store::Tx;
 use crate::store::organization::organizations;
 use crate::store::outgoing::message_settings;
 use crate::store::requests::bound_inputs;
 use crate::{Caller, Error, System};
-use governance::Facts;
 use governance::request::{ChatContext, Request};
+use governance::{Facts, StateName};
 use messages::brief::{PayloadBrief, RequestBrief};
 use messages::slack_app::{JobBrief, describe_changes};
 
@@ -35,8 +35,6 @@ pub(crate) async fn load_for_chat(
     let shows_all_dangers = describe_changes(&mut brief, request.assessment, summary.as_ref());
     brief.payload = PayloadBrief::with_headings(brief.payload, headings);
     brief.payload = PayloadBrief::with_commits(brief.payload, commits);
-    let has_reviewed = |member| request.reviews.iter().any(|review| review.by == member);
-    let discussion = load_discussions(tx, organization, &[request.id]).await?.remove(&request.id).unwrap_or_default();
     let bound = bound_inputs::read(tx, request.id).await?;
     let mut job = JobBrief::default();
     if !bound.command.is_empty() && message_settings::read(tx, organization).await?.show_changes {
@@ -48,7 +46,8 @@ pub(crate) async fn load_for_chat(
         requires_second_factor: organizations::requires_second_factor(tx, organization).await?,
         shows_all_dangers,
         has_bound_command: !bound.command.is_empty() && job.command.is_none(),
-        has_open_change_request: discussion.awaits_changes(has_reviewed),
+        has_objections: request.state.name() == StateName::Pending
+            && has_objections(tx, recipient, request.id, system.now()).await?,
     };
     Ok(ChatView { brief, bound_files: bound.files.len(), job, context })
 }

@@ -25,8 +25,12 @@ pub fn EventItem(
     /// Whether the item is on a break-glass session's timeline, which links to requests and shows full timestamps.
     #[prop(optional)]
     in_session: bool,
+    /// Why this approval no longer counts.
+    #[prop(optional_no_strip)]
+    uncounted: Option<String>,
 ) -> impl IntoView {
-    let (icon, tone) = icon_and_tone(&event);
+    let (icon, tone) = if uncounted.is_some() { (Glyph::CircleDashed, Tone::Neutral) } else { icon_and_tone(&event) };
+    let uncounted = uncounted.map(|text| remark(&text));
     let actor = event.actor_name();
     let token = event.token.as_ref().map(|token| t!(audit.through_token, token));
     let sentence = match event.kind {
@@ -68,6 +72,7 @@ pub fn EventItem(
     view! {
         <TimelineItem id icon tone prominent sentence time>
             {request}
+            {uncounted}
             {quoted}
             {about}
         </TimelineItem>

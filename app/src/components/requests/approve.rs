@@ -1,14 +1,14 @@
 //! The button that approves. Where a tap could be a slip, it opens a dialog that asks once more.
 
-use governance::Risk;
 use governance::payloads::change_summary::ChangeSummary;
 use governance::wire::events::EventView;
-use governance::wire::requests::{RequestContext, RequestView};
+use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use words::view;
 
 use super::badges::headline;
 use super::changes_requested::comment_text;
+use super::confirmations::Confirmations;
 use super::hidden_chars::reveal_hidden;
 use crate::kit::{Button, Dialog, Glyph, Icon, Size, Variant};
 
@@ -20,43 +20,23 @@ pub struct ApprovalContext {
     /// Whether the page opened by itself after the decision on another request. A second tap that was meant for that
     /// request would hit this button.
     pub follows_decision: bool,
-    /// The name of the approver whose request for changes is still open.
-    pub changes_requested_by: Option<String>,
-    /// The number of requests for changes so far. The server refuses the approval if there are more by then.
-    pub change_requests: usize,
     pub latest_comment: Option<EventView>,
-    /// Further reasons to ask once more.
-    pub warnings: Vec<String>,
+    pub confirmations: Confirmations,
     /// The changes since the last deployment, which stand in for those of the whole payload.
     pub compared: Option<ChangeSummary>,
     /// Whether the approval wouldn't bring the request closer to being approved.
     pub cannot_help: bool,
 }
 
-/// Returns the request's warnings, and the earlier rejections that concern it.
-pub fn reasons_to_confirm(context: &RequestContext) -> Vec<String> {
-    context.reasons_to_confirm().iter().map(|warning| reveal_hidden(warning).0).collect()
-}
-
 #[component]
 pub fn ApproveButton(request: RequestView, context: ApprovalContext) -> impl IntoView {
     let number = request.number;
-    let reasons = context.warnings.concat();
-    let warnings: Vec<String> = (context.changes_requested_by.iter())
-        .map(|name| t!(decision.confirm_changes_requested, name))
-        .chain(context.warnings)
-        .chain((request.risk == Risk::Critical).then(|| t!(decision.confirm_critical).to_owned()))
-        .chain(context.follows_decision.then(|| t!(decision.confirm_next).to_owned()))
-        .collect();
+    let Confirmations { reasons: mut warnings, fingerprints } = context.confirmations;
+    warnings.extend(context.follows_decision.then(|| t!(decision.confirm_next).to_owned()));
     let changes =
         context.compared.as_ref().or(request.payload.summary.as_ref()).filter(|summary| !summary.lines.is_empty());
-    let changes = changes.map(|summary| match summary.dangers {
-        dangers if dangers.is_empty() => {
-            t!(decision.confirm_summary, headline = summary.headline.trim_end_matches('.'))
-        }
-        dangers => t!(decision.confirm_dangers, headline = summary.headline, dangers = dangers.phrase_for_all()),
-    });
-    let live_key = format!("{} {}{reasons}", context.change_requests, changes.as_deref().unwrap_or_default());
+    let changes = changes.map(describe_changes);
+    let live_key = format!("{fingerprints} {}", changes.as_deref().unwrap_or_default());
     let changes = changes.map(|text| view! { <p>{text}</p> });
     let question = (!warnings.is_empty()).then(|| {
         let subject = view! { <p class="font-medium">{headline(&request)}</p> {changes} }.into_any();
@@ -68,13 +48,22 @@ pub fn ApproveButton(request: RequestView, context: ApprovalContext) -> impl Int
         }
     });
     let button = approve_button(t!(decision.approve, number), question);
-    // A live update replaces only the button, and only after a request for changes, or with another summary or
-    // warning.
+    // A live update replaces only the button, and only if its summary or its warnings change.
     view! {
         <div id="approve" data-live=live_key>
-            <input type="hidden" name="changeRequests" value=context.change_requests.to_string() />
+            <input type="hidden" name="confirmed" value=fingerprints />
             {button}
         </div>
+    }
+}
+
+/// Returns the headline, and the dangers.
+pub fn describe_changes(summary: &ChangeSummary) -> String {
+    match summary.dangers {
+        dangers if dangers.is_empty() => {
+            t!(decision.confirm_summary, headline = summary.headline.trim_end_matches('.'))
+        }
+        dangers => t!(decision.confirm_dangers, headline = summary.headline, dangers = dangers.phrase_for_all()),
     }
 }
 

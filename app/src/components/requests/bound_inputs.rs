@@ -19,14 +19,25 @@ pub fn BoundInputsCard(
     #[prop(optional_no_strip)]
     options: Option<ViewerOptions>,
 ) -> impl IntoView {
+    let facts = bound_facts(&bound, earlier, options)?;
+    Some(
+        view! { <Card id="bound" title=t!(request.bound_title) description=t!(request.bound_description)>{facts}</Card> },
+    )
+}
+
+pub fn bound_facts(
+    bound: &BoundInputs,
+    earlier: Option<BoundInputs>,
+    options: Option<ViewerOptions>,
+) -> Option<AnyView> {
     let changed = |differs: bool| differs.then(|| view! { <p class="text-muted">{t!(request.bound_changed)}</p> });
     let differs =
         |is_same: &dyn Fn(&BoundInputs) -> bool| changed(earlier.as_ref().is_some_and(|earlier| !is_same(earlier)));
     let command = (!bound.command.is_empty()).then(|| {
-        let hidden = reader::hide_command_secrets(&bound);
+        let hidden = reader::hide_command_secrets(bound);
         let is_revealed = options.as_ref().is_some_and(|options| options.reveal_secrets);
         let line = reveal_hidden(&if is_revealed { bound.command_line() } else { hidden.command_line() }).0;
-        let secrets = (hidden != bound).then(|| secrets_note(options));
+        let secrets = (hidden != *bound).then(|| secrets_note(options));
         let note = differs(&|earlier| earlier.command == bound.command);
         view! { <Fact term=t!(request.bound_command)><p class="break-all"><Code>{line}</Code></p>{secrets}{note}</Fact> }
     });
@@ -44,13 +55,7 @@ pub fn BoundInputsCard(
         }
     };
     let files: Vec<_> = bound.files.iter().map(file).collect();
-    (!bound.is_empty()).then(|| {
-        view! {
-            <Card id="bound" title=t!(request.bound_title) description=t!(request.bound_description)>
-                <Facts>{command}{files}</Facts>
-            </Card>
-        }
-    })
+    (!bound.is_empty()).then(|| view! { <Facts>{command}{files}</Facts> }.into_any())
 }
 
 fn secrets_note(options: Option<ViewerOptions>) -> impl IntoView {

@@ -11,6 +11,7 @@ pub mod changes_requested;
 pub mod checks;
 pub mod collapsible;
 pub mod commits;
+pub mod confirmations;
 pub mod decision;
 pub mod details;
 pub mod dialogs;

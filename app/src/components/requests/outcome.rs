@@ -189,11 +189,9 @@ pub fn approver_names(request: &RequestView) -> Option<String> {
         StateName::Cancelled | StateName::Expired => are_all_policies_satisfied(request),
         StateName::Pending | StateName::Rejected => false,
     };
-    let approvals = request.reviews.iter().filter(|review| was_approved && review.verdict == Verdict::Approve);
-    let counts = |review: &&ReviewView| {
-        request.policies.iter().any(|policy| policy.uncounted.iter().all(|uncounted| uncounted.by.id != review.by.id))
-    };
-    join_names(&approvals.filter(counts).map(ReviewView::reviewer_label).collect::<Vec<_>>())
+    join_names(
+        &request.counted_approvals().filter(|_| was_approved).map(ReviewView::reviewer_label).collect::<Vec<_>>(),
+    )
 }
 
 fn join_names(names: &[String]) -> Option<String> {

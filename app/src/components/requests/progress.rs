@@ -93,7 +93,10 @@ pub fn ProgressLine(progress: ApprovalProgress) -> impl IntoView {
                 (Some(yours), Some(others)) => Some(t!(checks.you_and_others, yours, others)),
                 (yours, others) => yours.or(others),
             };
-            text.map(|text| view! { <span><VisuallyHidden>{t!(checks.waiting)}</VisuallyHidden> <bdi>{text}</bdi></span> }).into_any()
+            text.map(
+                |text| view! { <span><VisuallyHidden>{t!(checks.waiting)}</VisuallyHidden> <bdi>{text}</bdi></span> },
+            )
+            .into_any()
         }
         None => progress.slot_list(Vec::new()),
     };

@@ -6,6 +6,7 @@ use leptos::prelude::*;
 use words::view;
 
 use super::approve::{ApprovalContext, ApprovalStatus, ApproveButton, Question, approve_button};
+use super::confirmations::Confirmations;
 use super::draft::{DRAFT_FORM_ID, carried_draft};
 use super::on_behalf_of::on_behalf_of_field;
 use super::reject::{InlineRejectFields, REJECT_DIALOG_ID, RejectDialog, RejectionSubject, is_rejecting};
@@ -104,13 +105,13 @@ pub fn BulkReviewForm(
     requests: Vec<RequestId>,
     /// The comment from the previous bulk review, prefilled to retry the requests that were refused.
     previous_comment: String,
-    /// Reasons to ask once more before approving.
-    warnings: Vec<String>,
+    confirmations: Confirmations,
     form: FormState,
     /// The user's second factors, if approving requires one.
     step_up: Option<AvailableFactors>,
 ) -> impl IntoView {
     let draft = format!("bulk {}", Vec::from_iter(requests.iter().map(ToString::to_string)).join(" "));
+    let Confirmations { reasons: warnings, fingerprints } = confirmations;
     let (rejected, problem) = (RejectionSubject::Many(requests.len()), error_notice(&form));
     let fields = if is_rejecting(&form) {
         view! { <InlineRejectFields subject=rejected form /> }.into_any()
@@ -144,6 +145,7 @@ pub fn BulkReviewForm(
             <Form action={form::action::<ReviewRequests>()} attr:data-bulk="" attr:data-draft=draft>
                 {problem}
                 {hidden_request_ids(requests)}
+                <input type="hidden" name="confirmed" value=fingerprints />
                 {fields}
             </Form>
         </DecisionBar>

@@ -67,7 +67,8 @@ pub fn RequestRow(
     let reason = one_line(&request.reason);
     let action_and_target = match request.action {
         Action::BreakGlassInitiate => headline(&request).into_any(),
-        _ => view! { <span>{format!("{} ", request.verb)}</span> <TargetName target=request.target.clone() /> }.into_any(),
+        _ => view! { <span>{format!("{} ", request.verb)}</span> <TargetName target=request.target.clone() /> }
+            .into_any(),
     };
     let approvers = approver_names(&request)
         .map(|names| view! { <span class="row-approvers">{t!(inbox.approved_by, names)}</span> });
@@ -80,8 +81,7 @@ pub fn RequestRow(
             Some(view! { <span class="row-what">{action_and_target}</span> }),
         )
     };
-    let changes_requested = discussion
-        .has_open_change_request(&request.reviews)
+    let changes_requested = (!discussion.open_change_requests.is_empty())
         .then(|| view! { <Badge tone=Tone::Warn icon=Glyph::MessageSquare>{t!(inbox.changes_requested)}</Badge> });
     let comments = (discussion.comments > 0)
         .then(|| view! { <span class="row-comments"><Badge plain=true icon=Glyph::MessageSquare>{t!(inbox.comments, count = discussion.comments)}</Badge></span> });
@@ -194,8 +194,8 @@ pub fn TargetName(target: TargetView) -> impl IntoView {
 }
 
 /// Renders a checkbox if the user can approve the request, or else a placeholder. Its data attributes let the selection
-/// bar restrict a selection to the same action and payload.
-fn selection_checkbox(request: &RequestView) -> AnyView {
+/// bar restrict a selection to the same action, and the same payload or run.
+fn selection_checkbox(request: &RequestWithContext) -> AnyView {
     if !request.can_approve.eligible {
         return view! { <span></span> }.into_any();
     }
@@ -209,6 +209,7 @@ fn selection_checkbox(request: &RequestView) -> AnyView {
                 value=request.id.to_string()
                 data-action=action
                 data-digest=digest
+                data-run=request.context.run.clone()
             />
             <span class="sr-only">{t!(inbox.select_label, number = request.number)}</span>
         </label>

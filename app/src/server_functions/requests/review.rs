@@ -24,7 +24,7 @@ pub enum ReviewChoice {
 ///
 /// - `reason` explains a rejection, and is required to request changes.
 /// - `superseded_by` must be the newer request's number to approve a superseded request.
-/// - `change_requests` is the number of requests for changes that the page showed.
+/// - `confirmed` names the reasons to confirm that the page showed.
 /// - `on_behalf_of` is the member for whom a delegate decides.
 /// - `once` is the idempotency key of a comment or a request for changes.
 /// - `next` is the number of the request to show next, if it still needs the viewer's review.
@@ -42,9 +42,7 @@ pub async fn review_request(
     #[server(default)]
     #[server(rename = "onBehalfOf")]
     on_behalf_of: Option<String>,
-    #[server(default)]
-    #[server(rename = "changeRequests")]
-    change_requests: Option<usize>,
+    #[server(default)] confirmed: String,
     #[server(default)] once: String,
     #[server(default)] next: Option<u64>,
     #[server(default)] list: String,
@@ -53,7 +51,7 @@ pub async fn review_request(
 ) -> Result<(), AppError> {
     use super::next::request_url_with_list;
     use super::reason::{parse_decision, refuse_hidden_reason, require_reason};
-    use super::review_steps::{check_no_new_change_request, redirect_after_review, request_changes, submit_review};
+    use super::review_steps::{find_new_objection, redirect_after_review, request_changes, submit_review};
     use crate::session::{SecondFactorInput, caller, confirmed_caller, system};
     use governance::request::Verdict;
     use governance::wire::requests::ReviewBody;
@@ -73,7 +71,9 @@ pub async fn review_request(
 
     let (verdict, comment) = parse_decision(verdict, &reason, comment)?;
     if verdict == Verdict::Approve {
-        check_no_new_change_request(&system, &caller, request, change_requests).await?;
+        if let Some(objection) = find_new_objection(&system, &caller, request, &confirmed).await? {
+            return Err(AppError::new(409, objection));
+        }
         caller = confirmed_caller(SecondFactorInput { code: &code, passkey: &passkey }).await?;
     }
 

@@ -9,6 +9,7 @@ use service::{Caller, Idempotency, System, requests};
 use super::next::{next_to_review, request_url_with_list};
 use super::request_url;
 use super::review_conflict::{ReviewConflict, resolve_review_conflict};
+use crate::components::requests::confirmations::find_unconfirmed_reason;
 use crate::{AppError, form};
 
 /// `once` is the form's idempotency key.
@@ -26,19 +27,16 @@ pub(super) async fn request_changes(
     Ok(())
 }
 
-/// Refuses an approval if a colleague has asked for changes since the page was loaded. `shown` counts those on the page.
-pub(super) async fn check_no_new_change_request(
+/// Returns why an approval must wait, if a reason to confirm has come up since the page was loaded.
+pub(super) async fn find_new_objection(
     system: &System,
     caller: &Caller,
     request: RequestId,
-    shown: Option<usize>,
-) -> Result<(), AppError> {
-    let Some(shown) = shown else { return Ok(()) };
-    let discussions = requests::discussions(system, caller, &[request]).await?;
-    if discussions.get(&request).is_some_and(|discussion| discussion.changes_requested_by.len() > shown) {
-        return Err(AppError::new(409, t!(decision.changes_requested_meanwhile)));
-    }
-    Ok(())
+    confirmed: &str,
+) -> Result<Option<String>, AppError> {
+    let request = requests::show_with_context(system, caller, request).await?;
+    // Otherwise the review's own refusal says more.
+    Ok(find_unconfirmed_reason(&request, confirmed).filter(|_| request.can_approve.eligible))
 }
 
 /// A second click on the same button succeeds, too.

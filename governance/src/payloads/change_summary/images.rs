@@ -91,7 +91,8 @@ fn hash_of_artifact(artifact: &str) -> Option<&str> {
     [tag, digest, Some(artifact)].into_iter().flatten().find(|text| is_hash(text))
 }
 
-fn is_hash(text: &str) -> bool {
+/// Whether the text looks like a commit's hash or a digest.
+pub fn is_hash(text: &str) -> bool {
     // 202701041200 is a time.
     text.len() >= SHORT_HASH_DIGITS && text.bytes().all(|byte| byte.is_ascii_hexdigit()) && text.parse::<u64>().is_err()
 }

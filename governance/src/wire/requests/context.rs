@@ -6,10 +6,13 @@ use crate::delivery::credentials::IssuedCredentials;
 use crate::delivery::pipelines::{CommitRange, Origin};
 use crate::ids::{MemberId, Ref, RequestId};
 use crate::organization::action::Action;
+use crate::organization::action::Risk;
+use crate::payloads::change_summary::{ChangeSummary, is_hash};
 use crate::payloads::comparison::Comparison;
 use crate::payloads::danger::Dangers;
 use crate::policy::PolicyMatch;
 use crate::reporting::evidence::ApprovalBasis;
+use crate::request::{BulkReviewKey, RELEASE_ACTIONS};
 use crate::request::{Request, StateName};
 use crate::wire::unconfirmed::UnconfirmedView;
 use serde::{Deserialize, Serialize};
@@ -22,6 +25,23 @@ pub struct RequestWithContext {
     pub view: RequestView,
     #[serde(flatten)]
     pub context: RequestContext,
+}
+
+impl RequestWithContext {
+    /// Returns all that an approver must confirm, on the pages and in a terminal. A newer request needs its own answer.
+    pub fn reasons_to_confirm(&self) -> Vec<String> {
+        let critical = (self.risk == Risk::Critical).then(|| t!(requests.confirm_critical).to_owned());
+        self.context.objections.iter().cloned().chain(critical).collect()
+    }
+
+    pub fn bulk_review_key(&self) -> BulkReviewKey<'_> {
+        BulkReviewKey { action: self.action, digest: self.payload.digest, run: self.context.run.as_deref() }
+    }
+
+    /// Returns the changes since the last deployment, or else those of the whole payload.
+    pub fn shown_summary(&self) -> Option<ChangeSummary> {
+        self.context.comparison.as_ref().map(Comparison::shown_summary).or_else(|| self.payload.summary.clone())
+    }
 }
 
 impl From<RequestView> for RequestWithContext {
@@ -117,6 +137,16 @@ pub struct RequestContext {
     /// polls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub earlier_rejection: Option<EarlierRejection>,
+    /// While the request is open, the last other rejection of its artifact in its project. Left out in lists and long polls.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub artifact_rejection: Option<ArtifactRejection>,
+    /// Sentences that an approver must confirm on the page or in a terminal: requests for changes, `warnings`, rejections
+    /// and a waiting rollback. Only while the request is pending. Left out in lists and long polls.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub objections: Vec<String>,
+    /// The pipeline run that an ID token has proved. Only for web pages.
+    #[serde(skip)]
+    pub run: Option<String>,
     /// While a release is open, the last one with another payload that was rejected since the last deployment, for the
     /// same target, repository and leg. This release can include its commit. Left out in lists and long polls.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -150,12 +180,28 @@ pub struct RequestContext {
 }
 
 impl RequestContext {
-    /// Returns the warnings that an approver confirms, on the page and in a terminal.
-    pub fn reasons_to_confirm(&self) -> Vec<String> {
-        let mut reasons = self.warnings.clone();
-        reasons.extend(self.earlier_rejection.as_ref().map(EarlierRejection::describe));
-        reasons.extend(self.included_rejection.as_ref().map(IncludedRejection::describe));
-        reasons
+    /// Fills `objections` from the rest of the context, and from the request's own requests for changes.
+    pub fn collect_objections(&mut self, action: Action, change_requests: Vec<String>) {
+        let rollback = self.waiting_rollback(action).map(|run| t!(comparison.rollback_waits, number = run.number));
+        self.objections = (change_requests.into_iter().chain(self.warnings.clone()))
+            .chain(self.earlier_rejection.as_ref().map(EarlierRejection::describe))
+            .chain(self.included_rejection.as_ref().map(IncludedRejection::describe))
+            .chain(self.artifact_rejection.as_ref().map(ArtifactRejection::describe))
+            .chain(rollback)
+            .collect();
+    }
+
+    /// Returns a rollback that hasn't started, and that a request for this action would undo.
+    pub fn waiting_rollback(&self, action: Action) -> Option<&RunView> {
+        let is_undone = |other: &RunView| match Request::OVERTAKING_ACTIONS.contains(&action) {
+            true => RELEASE_ACTIONS.contains(&other.action) || other.action == Action::ClusterRollback,
+            false => matches!(action, Action::Custom(_)) && other.action == action,
+        };
+        let is_rollback = |other: &RunView| {
+            other.is_rollback || matches!(other.action, Action::RollbackExecute | Action::ClusterRollback)
+        };
+        let mut waiting = self.unfinished.iter().filter(|other| other.state != StateName::Executing);
+        waiting.find(|other| self.rolls_back_to.is_none() && is_rollback(other) && is_undone(other))
     }
 
     /// Returns the code host's page of the commits since the base.
@@ -173,6 +219,7 @@ impl RequestContext {
             overtaken_by: overtaken_by.map(|(id, number)| RequestRef { id, number }),
             unclear: request.enforced().any(is_by_doubt),
             access_stopped: request.is_stopped_access(),
+            run: request.verified_run.run.clone(),
             ..Self::default()
         }
     }
@@ -280,6 +327,37 @@ impl EarlierRejection {
     /// Returns "Ana rejected the same payload in #12."
     pub fn describe(&self) -> String {
         t!(comparison.rejected, name = self.review.reviewer_label(), number = self.request.number)
+    }
+}
+
+/// A rejected request for the same artifact and project, such as another region's.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct ArtifactRejection {
+    pub request: RequestRef,
+    /// The name of its environment, or else of its target.
+    pub environment: String,
+    pub review: ReviewView,
+    /// Whether the artifact is a commit's hash.
+    pub commit: bool,
+}
+
+impl ArtifactRejection {
+    /// Returns `None` unless the request was rejected.
+    pub fn new(rejected: &Request, facts: &crate::Facts) -> Option<Self> {
+        let EarlierRejection { request, review } = EarlierRejection::new(rejected, &facts.roster)?;
+        let environment =
+            facts.resources.environment_name(&rejected.target).unwrap_or(&rejected.target_name).to_owned();
+        Some(Self { request, environment, review, commit: rejected.options.artifact.as_deref().is_some_and(is_hash) })
+    }
+
+    /// Returns "Pete rejected this commit for prod-eu in #3."
+    pub fn describe(&self) -> String {
+        let (name, environment, number) = (self.review.reviewer_label(), &self.environment, self.request.number);
+        match self.commit {
+            true => t!(comparison.rejected_commit, name, environment, number),
+            false => t!(comparison.rejected_artifact, name, environment, number),
+        }
     }
 }
 

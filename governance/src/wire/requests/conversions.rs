@@ -14,7 +14,7 @@ use crate::organization::resources::{Resources, Target};
 use crate::policy::approvers::{Eligibility, IneligibilityReason, count_eligible, eligibility, eligible};
 use crate::policy::{Approval, Policy, PolicyMatch, Scope};
 use crate::refusal::Violation;
-use crate::request::{BulkReviewKey, Request, Review, State, StateName, Verdict};
+use crate::request::{Request, Review, State, StateName, Verdict};
 use crate::support::letters::capital;
 use crate::timing::start::EarliestStart;
 use crate::wire::Ref;
@@ -538,10 +538,4 @@ fn is_last_approval(request: &Request, viewer: MemberId, roster: &Roster) -> boo
     let is_satisfied =
         |matched: &PolicyMatch| pool.evaluate(&matched.policy, request.approvals().chain(approval)).satisfied;
     request.enforced().all(is_satisfied)
-}
-
-impl From<&RequestView> for BulkReviewKey {
-    fn from(request: &RequestView) -> Self {
-        Self { action: request.action, digest: request.payload.digest }
-    }
 }

@@ -4,6 +4,7 @@ mod approver_names;
 mod bodies;
 mod context;
 mod conversions;
+mod counting;
 mod empty_plan;
 mod gate;
 mod history;
@@ -15,7 +16,8 @@ mod views;
 
 pub use bodies::*;
 pub use context::{
-    AskBody, EarlierRejection, IncludedRejection, JobView, PolicyNote, RequestContext, RequestWithContext, RunView,
+    ArtifactRejection, AskBody, EarlierRejection, IncludedRejection, JobView, PolicyNote, RequestContext,
+    RequestWithContext, RunView,
 };
 pub use conversions::{request_url, target_body};
 pub use empty_plan::{EmptyPlanBody, EmptyPlanView};

@@ -61,9 +61,12 @@ pub fn requests_changes(event: &EventView) -> bool {
 /// Finds the newest comment that requests changes and whose author hasn't reviewed. Returns `None` unless the request
 /// is pending.
 pub fn find_change_request<'a>(request: &RequestView, timeline: &'a [EventView]) -> Option<&'a EventView> {
-    let has_reviewed = |event: &EventView| {
-        request.reviews.iter().any(|review| event.actor.as_ref().is_some_and(|by| by.id == review.by.id))
+    let author = |event: &EventView| event.actor.as_ref().map(|actor| actor.id);
+    // A review answers it for good, even if that is retracted.
+    let is_answered = |comment: &EventView| {
+        let mut reviews = timeline.iter().filter(|event| event.kind == Some(EventKind::RequestReviewed));
+        reviews.any(|review| review.sequence > comment.sequence && author(review) == author(comment))
     };
     let pending = request.state == StateName::Pending;
-    timeline.iter().rev().filter(|event| requests_changes(event)).find(|event| pending && !has_reviewed(event))
+    timeline.iter().rfind(|event| pending && requests_changes(event) && !is_answered(event))
 }

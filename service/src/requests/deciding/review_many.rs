@@ -42,7 +42,7 @@ pub async fn show_all(system: &System, caller: &Caller, ids: &[RequestId]) -> Re
     blocking(view).await
 }
 
-/// Approves or rejects several requests that have the same action and payload. Each has its own transaction, so a
+/// Approves or rejects several requests with the same action, and the same payload or run. Each has its own transaction, so a
 /// refusal doesn't affect the others. Returns each request's new state or its refusal, in the order of `ids`.
 ///
 /// An overall error means that nothing was reviewed, for example because the requests can't be decided together

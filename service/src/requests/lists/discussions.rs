@@ -6,27 +6,14 @@ use crate::{Caller, Error, System};
 use governance::event::EventDetail;
 use governance::ids::{MemberId, OrganizationId, RequestId};
 use governance::wire::directory::TokenScope;
-use governance::wire::requests::ReviewView;
 use std::collections::BTreeMap;
 
 /// The comments on a request, apart from those of reviews.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Discussion {
     pub comments: usize,
-    /// The author of each comment that requests changes.
-    pub changes_requested_by: Vec<MemberId>,
-}
-
-impl Discussion {
-    /// Whether someone requested changes and hasn't reviewed since.
-    pub fn has_open_change_request(&self, reviews: &[ReviewView]) -> bool {
-        self.awaits_changes(|member| reviews.iter().any(|review| review.by.id == member.0))
-    }
-
-    /// Like [`Self::has_open_change_request`], for reviews in any form.
-    pub(crate) fn awaits_changes(&self, has_reviewed: impl Fn(MemberId) -> bool) -> bool {
-        self.changes_requested_by.iter().any(|member| !has_reviewed(*member))
-    }
+    /// The last request for changes of each member who hasn't reviewed since, as Markdown.
+    pub open_change_requests: BTreeMap<MemberId, String>,
 }
 
 /// Returns the discussions of those requests that have a comment.
@@ -49,11 +36,14 @@ pub(crate) async fn load_discussions(
     ids: &[RequestId],
 ) -> Result<BTreeMap<RequestId, Discussion>, Error> {
     let mut all: BTreeMap<RequestId, Discussion> = BTreeMap::new();
-    for (request, author, comment) in log::comments(tx, organization, ids).await? {
-        let discussion = all.entry(request).or_default();
-        discussion.comments += 1;
-        let requests_changes = matches!(comment, EventDetail::RequestCommented { changes_requested: true, .. });
-        discussion.changes_requested_by.extend(requests_changes.then_some(author));
+    for (request, author, detail) in log::comments(tx, organization, ids).await? {
+        if let EventDetail::RequestCommented { comment, changes_requested } = detail {
+            let discussion = all.entry(request).or_default();
+            discussion.comments += 1;
+            discussion.open_change_requests.extend(changes_requested.then_some((author, comment)));
+        } else if let Some(discussion) = all.get_mut(&request) {
+            discussion.open_change_requests.remove(&author);
+        }
     }
     Ok(all)
 }

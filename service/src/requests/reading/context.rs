@@ -3,6 +3,7 @@
 //! The statement that reads the request also runs cheap probes, which rule out searches for related requests that would
 //! find nothing. If you widen such a search, widen its probe in `store/requests/neighbours.rs`, too.
 
+use super::change_requests::{self, ChangeRequests};
 use super::commits;
 use super::comparison::{keep_visible, update_if_due};
 use super::job::load_job_view;
@@ -20,8 +21,8 @@ use governance::payloads::comparison::{BaseDoubt, Comparison, Recipient};
 use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::{
-    EarlierRejection, IncludedRejection, PolicyNote, RequestContext, RequestProgress, RequestView, RequestWithContext,
-    RunView,
+    ArtifactRejection, EarlierRejection, IncludedRejection, PolicyNote, RequestContext, RequestProgress, RequestView,
+    RequestWithContext, RunView,
 };
 use governance::{Facts, Request, StateName, Timestamp};
 
@@ -42,7 +43,8 @@ pub async fn show_with_context(system: &System, caller: &Caller, id: RequestId) 
         (tx, current) = read().await?;
     }
     let parts = ViewContext::load(&tx, system, caller, &current).await?;
-    let mut context = load_context(&tx, caller, &current, &parts).await?;
+    let mut context = load_context(&tx, caller, &current, parts.now).await?;
+    context.cancelled_automatically = parts.cancellation.is_automatic;
     drop(tx);
     let (member, roster) = (caller.member, current.facts.roster.clone());
     let build = move || {
@@ -59,12 +61,11 @@ pub(in crate::requests) async fn load_context(
     tx: &Tx,
     caller: &Caller,
     current: &RequestWithFacts,
-    parts: &ViewContext,
+    now: Timestamp,
 ) -> Result<RequestContext, Error> {
-    let (request, facts, now) = (&current.loaded.request, &current.facts, parts.now);
+    let (request, facts) = (&current.loaded.request, &current.facts);
     let (reader, state) = (caller.reader(), request.state_at(now));
     let mut context = load_stored_context(tx, caller, current, current.loaded.hints.comparison()?, now).await?;
-    context.cancelled_automatically = parts.cancellation.is_automatic;
 
     let absent = current.loaded.hints.absent;
     if state == StateName::Pending {
@@ -102,7 +103,28 @@ pub(in crate::requests) async fn load_context(
         context.included_rejection =
             IncludedRejection::first_of(&rejected, context.earlier_rejection.as_ref(), &facts.roster);
     }
+    if state.is_open() && !absent.artifact_rejection {
+        let named = [
+            context.earlier_rejection.as_ref().map(|one| one.request.id),
+            context.included_rejection.as_ref().map(|one| one.request.id),
+        ];
+        let rejected = other_requests::rejections_of_artifact(tx, reader, request, now).await?;
+        let unnamed = rejected.iter().find(|one| !named.contains(&Some(one.id)));
+        context.artifact_rejection = unnamed.and_then(|one| ArtifactRejection::new(one, facts));
+    }
+
+    if state == StateName::Pending {
+        let ChangeRequests { own, earlier } = change_requests::load(tx, caller, current, now).await?;
+        context.warnings.extend(earlier);
+        context.collect_objections(request.action, own);
+    }
     Ok(context)
+}
+
+/// Whether the caller would have to confirm an objection on the request's page.
+pub(crate) async fn has_objections(tx: &Tx, caller: &Caller, id: RequestId, now: Timestamp) -> Result<bool, Error> {
+    let current = RequestWithFacts::read_for_context(tx, caller.reader(), id, now).await?;
+    Ok(!load_context(tx, caller, &current, now).await?.objections.is_empty())
 }
 
 /// Builds the part of the context that is stored with the request, and the runs since the base of its comparison.

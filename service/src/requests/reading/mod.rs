@@ -4,6 +4,7 @@ pub(crate) mod base;
 pub(super) mod bound_inputs;
 pub(super) mod brief;
 pub(super) mod bypass;
+mod change_requests;
 mod commits;
 pub(super) mod comparison;
 pub(crate) mod context;

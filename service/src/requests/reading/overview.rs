@@ -14,13 +14,14 @@ use crate::requests::opening::trigger::add_starter_advice;
 use crate::store::Reader;
 use crate::store::Tx;
 use crate::store::requests::request_with_facts::RequestWithFacts;
-use crate::store::requests::{self, superseding};
+use crate::store::requests::{self, same_run, superseding};
 use crate::{Caller, Error, System};
 use governance::delivery::pipelines::MAX_CLAIM_DELAY;
 use governance::event::{EventDetail, EventKind};
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
 use governance::payloads::payload::Payload;
 use governance::request::ReevaluationPreview;
+use governance::request::{MAX_BULK_REVIEW_REQUESTS, Request};
 use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
 use governance::wire::events::EventView;
@@ -59,6 +60,8 @@ pub struct RequestOverview {
     pub can_reveal_earlier_secrets: bool,
     /// Whether that request's target is restricted.
     pub is_earlier_restricted: bool,
+    /// The other requests of its pipeline run that the caller can review together with it, the oldest first.
+    pub others_of_run: Vec<RequestId>,
     /// Whether the caller can see the secrets in `base_payload`, if it has any.
     pub can_reveal_base_secrets: bool,
     /// Whether the request is ready for the job that opened it.
@@ -89,7 +92,8 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
     let view_parts = ViewContext::load(&tx, system, caller, &current).await?;
     let (now, member) = (view_parts.now, caller.member);
     let detail_parts = DetailParts::load(&tx, caller, &current, now).await?;
-    let mut context = load_context(&tx, caller, &current, &view_parts).await?;
+    let mut context = load_context(&tx, caller, &current, now).await?;
+    context.cancelled_automatically = view_parts.cancellation.is_automatic;
     let base_payload = match &context.comparison {
         Some(comparison) => requests::payload(&tx, comparison.base.id).await?,
         None => None,
@@ -105,6 +109,7 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
     let started_session = find_started_session(&tx, caller.organization, &current.loaded.request).await?;
     let newer_pending = superseding::find_newer_pending(&tx, &current.loaded, now).await?;
     let held_by = find_held_by(&tx, &current, now).await?;
+    let others_of_run = find_others_to_review(&tx, caller, &current, now).await?;
     drop(tx);
 
     let refusals_if_enforced = predict_refusals(system, &current, &detail_parts.timeline);
@@ -134,6 +139,7 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
             resubmitted_rejection,
             newer_pending,
             held_by,
+            others_of_run,
             refusals_if_enforced,
             can_reveal_earlier_secrets,
             is_earlier_restricted,
@@ -142,6 +148,29 @@ pub async fn overview(system: &System, caller: &Caller, id: RequestId) -> Result
         }
     };
     blocking(build).await
+}
+
+async fn find_others_to_review(
+    tx: &Tx,
+    caller: &Caller,
+    current: &RequestWithFacts,
+    now: Timestamp,
+) -> Result<Vec<RequestId>, Error> {
+    let needs_caller = |request: &Request| {
+        request.superseded_by.is_none() && request.awaits_review_by(caller.member, &current.facts, now)
+    };
+    let request = &current.loaded.request;
+    if request.verified_run.run.is_none() || !needs_caller(request) {
+        return Ok(Vec::new());
+    }
+    let others = same_run::pending_anywhere(tx, caller.reader(), request, now).await?;
+    Ok(others
+        .iter()
+        .rev()
+        .filter(|other| needs_caller(other))
+        .take(MAX_BULK_REVIEW_REQUESTS - 1)
+        .map(|other| other.id)
+        .collect())
 }
 
 async fn find_held_by(tx: &Tx, current: &RequestWithFacts, now: Timestamp) -> Result<Option<RequestRef>, Error> {

@@ -34,6 +34,13 @@ const RUNS_SINCE_BASE: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE oth
 const REJECTION: &str =
     "EXISTS (SELECT 1 FROM requests AS other WHERE other.digest = requests.digest AND other.state = 'rejected')";
 
+/// For `other_requests::rejections_of_artifact`.
+const ARTIFACT_REJECTION: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE other.project_id = requests.project_id \
+    AND COALESCE(other.artifact, other.digest) = COALESCE(requests.artifact, requests.digest) AND other.state = 'rejected')";
+
+/// For `change_requests::load`.
+const COMMENTS: &str = "EXISTS (SELECT 1 FROM events AS said WHERE said.request_id = requests.id AND said.kind || '' = 'request.commented')";
+
 /// For `rejections::read_included`. Without its number, a run's URL names the repository.
 const INCLUDED_REJECTION: &str = "EXISTS (SELECT 1 FROM requests AS other WHERE other.is_remembered_rejection \
     AND other.environment_id = requests.environment_id AND COALESCE(other.leg = requests.leg, TRUE) \
@@ -63,6 +70,8 @@ pub(crate) struct AbsentNeighbours {
     pub runs_since_base: bool,
     pub rollbacks: bool,
     pub rejection: bool,
+    pub artifact_rejection: bool,
+    pub comments: bool,
     pub included_rejection: bool,
     pub runs_elsewhere: bool,
     pub other_parts: bool,
@@ -83,6 +92,8 @@ pub fn select_with_probes() -> SelectStatement {
         ("no_runs_since_base", is_compared.as_str(), format!("{RUNS_SINCE_BASE} OR {HAS_PASSED_SINCE_BASE}").as_str()),
         ("no_rollbacks", is_not_compared.as_str(), super::later_runs::has_rollback_since_last_release().as_str()),
         ("no_rejection", is_open, REJECTION),
+        ("no_artifact_rejection", is_open, ARTIFACT_REJECTION),
+        ("no_comments", is_open, COMMENTS),
         ("no_included_rejection", is_open, INCLUDED_REJECTION),
         ("no_runs_elsewhere", has_artifact.as_str(), runs_elsewhere().as_str()),
         ("no_other_parts", "requests.run IS NOT NULL", OTHER_PARTS),
@@ -99,6 +110,8 @@ impl AbsentNeighbours {
             runs_since_base: row.try_get_by("no_runs_since_base")?,
             rollbacks: row.try_get_by("no_rollbacks")?,
             rejection: row.try_get_by("no_rejection")?,
+            artifact_rejection: row.try_get_by("no_artifact_rejection")?,
+            comments: row.try_get_by("no_comments")?,
             included_rejection: row.try_get_by("no_included_rejection")?,
             runs_elsewhere: row.try_get_by("no_runs_elsewhere")?,
             other_parts: row.try_get_by("no_other_parts")?,

@@ -16,7 +16,7 @@ use governance::reporting::evidence::ApprovalBasis;
 use governance::request::{RELEASE_ACTIONS, Request};
 use governance::{Action, Resources, StateName, Timestamp};
 use sea_orm::sea_query::Expr;
-use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Select};
+use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Select};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
@@ -147,4 +147,29 @@ pub(crate) async fn find_rejected(
         .filter(likely(C::Basis.eq(ApprovalBasis::Approved.key())));
     let is_overruled = overruling.into_tuple::<Uuid>().one(&**tx).await?.is_some();
     Ok((!is_overruled).then_some(rejected))
+}
+
+/// Returns the project's rejected requests for the same artifact, the newest first. Leaves out one whose artifact has
+/// since been approved and run for its environment and leg.
+pub(crate) async fn rejections_of_artifact(
+    tx: &Tx,
+    reader: Reader,
+    request: &Request,
+    now: Timestamp,
+) -> Result<Vec<Request>, Error> {
+    const IS_OVERRULED: &str = "EXISTS (SELECT 1 FROM requests AS later WHERE later.project_id = requests.project_id \
+        AND COALESCE(later.artifact, later.digest) = COALESCE(requests.artifact, requests.digest) \
+        AND later.environment_id = requests.environment_id AND later.number > requests.number \
+        AND later.state IN ('succeeded', 'failed') AND later.basis || '' = 'approved' \
+        AND COALESCE(later.leg, '') = COALESCE(requests.leg, ''))";
+    let (Some(artifact), Some(project)) = (request.artifact(), request.target.project) else { return Ok(Vec::new()) };
+    let query = with_related_action(request)
+        .column(C::Id)
+        .filter(C::ProjectId.eq(project.0))
+        .filter(Expr::cust("COALESCE(artifact, digest)").eq(artifact))
+        .filter(Expr::cust("state = 'rejected'"))
+        .filter(Expr::cust(IS_OVERRULED).not())
+        .order_by_desc(C::Number)
+        .limit(MAX_REJECTIONS);
+    read_many(tx, reader, query.into_tuple().all(&**tx).await?, now).await
 }

@@ -208,7 +208,11 @@ pub(crate) async fn labels(tx: &Tx, ids: &[RequestId]) -> Result<BTreeMap<Reques
 
 fn parse_label(row: LabelRow) -> Result<Label, Error> {
     let stored: Option<ReleaseImages> = row.images.as_deref().map(json::deserialize).transpose()?;
-    let images = if row.has_payload { stored.filter(ReleaseImages::has_places) } else { stored.or_else(|| Some(ReleaseImages::default())) };
+    let images = if row.has_payload {
+        stored.filter(ReleaseImages::has_places)
+    } else {
+        stored.or_else(|| Some(ReleaseImages::default()))
+    };
     let named_leg = parse_outline(row.outline)?.and_then(|outline| outline.leg);
     Ok(Label {
         number: row.number.unsigned_abs(),

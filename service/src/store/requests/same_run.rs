@@ -55,3 +55,17 @@ pub(crate) async fn other_parts(
     let query = Entity::find().select_only().column(C::Id).filter(C::Run.eq(run)).filter(likely(is_other_part));
     read_many(tx, reader, query.limit(MAX_PARTS).into_tuple().all(&**tx).await?, now).await
 }
+
+/// Returns the run's other pending requests with the same action, on any target, the newest first.
+pub(crate) async fn pending_anywhere(
+    tx: &Tx,
+    reader: Reader,
+    request: &Request,
+    now: Timestamp,
+) -> Result<Vec<Request>, Error> {
+    let Some(run) = &request.verified_run.run else { return Ok(Vec::new()) };
+    let is_pending_part =
+        C::Action.eq(request.action.key()).and(C::State.eq(StateName::Pending.word())).and(C::Id.ne(request.id.0));
+    let query = Entity::find().select_only().column(C::Id).filter(C::Run.eq(run)).filter(likely(is_pending_part));
+    read_many(tx, reader, query.limit(MAX_PARTS).into_tuple().all(&**tx).await?, now).await
+}

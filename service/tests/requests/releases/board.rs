@@ -164,7 +164,11 @@ async fn the_version_is_what_a_release_contains_also_if_it_was_stored_without_it
     assert_eq!(version(&deployed().await), "3.2.0");
 
     let tx = scene.system().store.write().await.unwrap();
-    Entity::update_many().col_expr(Column::Images, Expr::value(r#"[{"name":"","version":"7.4.1"}]"#)).exec(&*tx).await.unwrap();
+    Entity::update_many()
+        .col_expr(Column::Images, Expr::value(r#"[{"name":"","version":"7.4.1"}]"#))
+        .exec(&*tx)
+        .await
+        .unwrap();
     tx.commit().await.unwrap();
     let release = deployed().await;
     assert_eq!(version(&release), "3.2.0");

@@ -36,7 +36,7 @@ async fn next_release_names_the_rejection_and_the_report_lists_its_authors_appro
         let typo = push_as_bo(&scene, 4, release("fix-a-typo")).await;
         let context = scene.context(&typo).await;
         assert_eq!(context.earlier_rejection, None);
-        assert_eq!(context.reasons_to_confirm(), [format!("Can include #{} by Cy, which Ana rejected.", bad.number)]);
+        assert_eq!(context.objections, [format!("Can include #{} by Cy, which Ana rejected.", bad.number)]);
         assert_eq!(context.included_rejection.unwrap().review.comment, "This must not ship");
 
         let approver = if is_approved_by_author { &scene.cast.cy } else { &scene.cast.ana };

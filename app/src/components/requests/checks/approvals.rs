@@ -55,8 +55,7 @@ fn pending_step(progress: ApprovalProgress, facts: &CheckFacts) -> Step {
 }
 
 fn approvers(request: &RequestView) -> Vec<String> {
-    let approvals = request.reviews.iter().filter(|review| review.verdict == Verdict::Approve);
-    approvals.map(|review| review.reviewer_label()).collect()
+    request.counted_approvals().map(|review| review.reviewer_label()).collect()
 }
 
 fn seat_list(seats: Vec<AnyView>) -> AnyView {

@@ -14,7 +14,7 @@ mod timing;
 mod versions;
 mod warnings;
 
-use governance::ids::{BreakGlassSessionId, MemberId};
+use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
 use governance::request::ReevaluationPreview;
 use governance::wire::Ref;
 use governance::wire::events::EventView;
@@ -150,6 +150,8 @@ pub struct CheckFacts {
     pub change_request: Option<EventView>,
     /// The rejection of the request that this one resubmits.
     pub resubmitted_rejection: Option<EarlierRejection>,
+    /// The other requests of the pipeline run that need the viewer's review.
+    pub others_of_run: Vec<RequestId>,
     /// The newest pending request that supersedes this approved one.
     pub newer_pending: Option<RequestRef>,
     /// The request because of which this one runs only if someone allows it, now or after its approval.
@@ -181,6 +183,7 @@ impl CheckFacts {
             silent_since: None,
             change_request: None,
             resubmitted_rejection: None,
+            others_of_run: Vec::new(),
             newer_pending: None,
             held_by: None,
             refusals_if_enforced: Vec::new(),

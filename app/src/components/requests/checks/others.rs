@@ -1,8 +1,7 @@
 //! The checks about other requests: newer ones, unfinished ones, those of the same run, and the last deployment.
 
-use governance::request::RELEASE_ACTIONS;
 use governance::wire::requests::{RequestWithContext, RunView};
-use governance::{Action, Request, StateName};
+use governance::{Action, StateName};
 use leptos::prelude::*;
 use words::view;
 
@@ -14,6 +13,7 @@ use super::{Check, CheckFacts, CheckState, request_link};
 use crate::actions;
 use crate::components::plain_text::one_line;
 use crate::kit::Code;
+use crate::server_functions::requests::bulk_review_url;
 
 pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
     let request = &facts.request;
@@ -31,12 +31,20 @@ pub(super) fn checks(facts: &CheckFacts) -> Vec<Check> {
         let title = t!(release.base_unapproved, number = comparison.base.number);
         checks.push(Check::new("base", CheckState::Warning, title));
     }
+    checks.extend(review_together(facts));
     checks.extend(request_list("same-run", t!(release.same_run), context.same_run.iter().collect()));
     if let Some(member) = &context.co_requester {
         let title = t!(release.co_requester, name = reveal_hidden(&member.name).0);
         checks.push(Check::new("co-requester", CheckState::Note, title));
     }
     checks
+}
+
+fn review_together(facts: &CheckFacts) -> Option<Check> {
+    let count = facts.others_of_run.len();
+    let href = bulk_review_url(&[&[facts.request.id], &facts.others_of_run[..]].concat());
+    let link = view! { <a class="link" href=href>{t!(decision.together_title)}</a> };
+    (count > 0).then(|| Check::new("together", CheckState::Note, t!(release.others_need_you, count)).with_remark(link))
 }
 
 /// A rollback by a re-run has the title of the old commit, and the action of a release.
@@ -49,17 +57,6 @@ fn own_rollback(request: &RequestWithContext) -> Option<Check> {
     };
     let state = if request.state.is_open() { CheckState::Warning } else { CheckState::Note };
     Some(Check::new("rollback", state, view! { {rich!(release.rolls_back_to, link)} }))
-}
-
-fn is_rollback_undone_by(other: &RunView, request: &RequestWithContext) -> bool {
-    let is_rollback = other.is_rollback || matches!(other.action, Action::RollbackExecute | Action::ClusterRollback);
-    if !is_rollback || request.context.rolls_back_to.is_some() {
-        return false;
-    }
-    match Request::OVERTAKING_ACTIONS.contains(&request.action) {
-        true => RELEASE_ACTIONS.contains(&other.action) || other.action == Action::ClusterRollback,
-        false => matches!(request.action, Action::Custom(_)) && other.action == request.action,
-    }
 }
 
 fn newer_request(facts: &CheckFacts) -> Option<Check> {
@@ -83,9 +80,7 @@ fn newer_request(facts: &CheckFacts) -> Option<Check> {
 /// The other open requests for the same target share one line. It warns if one of them is a waiting rollback.
 fn open_requests(request: &RequestWithContext) -> Option<Check> {
     let others = Vec::from_iter(&request.context.unfinished);
-    let is_waiting_rollback =
-        |other: &&&RunView| is_rollback_undone_by(other, request) && other.state != StateName::Executing;
-    let Some(rollback) = others.iter().find(is_waiting_rollback) else {
+    let Some(rollback) = request.context.waiting_rollback(request.action) else {
         return request_list("unfinished", t!(release.unfinished), others);
     };
 

@@ -83,6 +83,7 @@ fn rejections(facts: &CheckFacts) -> Vec<Check> {
     let mut found = Vec::new();
     found.extend(context.earlier_rejection.iter().map(|same| (&same.request, &same.review, same.describe())));
     found.extend(context.included_rejection.iter().map(|one| (&one.request, &one.review, one.describe())));
+    found.extend(context.artifact_rejection.iter().map(|one| (&one.request, &one.review, one.describe())));
     if let Some(EarlierRejection { request, review, .. }) = &facts.resubmitted_rejection
         && found.iter().all(|(listed, ..)| *listed != request)
     {

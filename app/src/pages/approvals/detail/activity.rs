@@ -1,5 +1,6 @@
 //! The last zone of a request's page: its events and comments, and the details that approvers rarely need.
 
+use governance::event::EventKind;
 use governance::wire::events::EventView;
 use leptos::prelude::*;
 use words::view;
@@ -18,7 +19,9 @@ pub(super) fn render(data: &RequestPageData) -> AnyView {
     let latest = latest_comment(timeline, data.me).map(|comment| comment.sequence);
     let item = |event: EventView| {
         let is_latest_comment = latest == Some(event.sequence);
-        view! { <EventItem event moment attr:data-latest-comment=is_latest_comment /> }
+        let reviewer = event.actor.as_ref().filter(|_| event.kind == Some(EventKind::RequestReviewed));
+        let uncounted = reviewer.and_then(|reviewer| data.request().describe_uncounted(reviewer.id));
+        view! { <EventItem event moment uncounted attr:data-latest-comment=is_latest_comment /> }
     };
     let events = timeline.iter().cloned().map(item).collect_view();
     let facts = view! {

@@ -2,16 +2,17 @@
 
 use governance::StateName;
 use governance::payloads::comparison::Comparison;
+use governance::wire::requests::RequestWithContext;
 use leptos::prelude::*;
 use words::view;
 
 use super::data::RequestPageData;
-use crate::components::requests::approve::{ApprovalContext, reasons_to_confirm};
-use crate::components::requests::changes_requested::{find_change_request, latest_comment, requests_changes};
+use crate::components::requests::approve::ApprovalContext;
+use crate::components::requests::changes_requested::latest_comment;
+use crate::components::requests::confirmations::Confirmations;
 use crate::components::requests::decision::DecisionCard;
 use crate::components::requests::dialogs::CommentForm;
 use crate::components::requests::draft::carried_draft;
-use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::components::requests::review::{AfterReviewRedirect, submitted_text};
 use crate::form::{self, FormState};
 use crate::kit::{Notice, Tone};
@@ -54,13 +55,11 @@ pub(super) fn render(data: &mut RequestPageData) -> AnyView {
 fn approval_context(data: &RequestPageData) -> ApprovalContext {
     let timeline = &data.overview.detail.timeline;
     let context = &data.overview.context;
-    let change_request = find_change_request(data.request(), timeline);
+    let request = RequestWithContext { view: data.request().clone(), context: context.clone() };
     ApprovalContext {
         follows_decision: form::notice_link().is_some(),
-        changes_requested_by: change_request.map(|comment| reveal_hidden(&comment.actor_name()).0),
-        change_requests: timeline.iter().filter(|event| requests_changes(event)).count(),
         latest_comment: latest_comment(timeline, data.me).cloned(),
-        warnings: reasons_to_confirm(context),
+        confirmations: Confirmations::for_request(&request),
         compared: context.comparison.as_ref().map(Comparison::shown_summary),
         cannot_help: context.progress.as_ref().is_some_and(|progress| progress.you_cannot_help),
     }

@@ -70,7 +70,7 @@ fn render_page(mut data: RequestPageData) -> impl IntoView {
         data.can_decide().then(|| view! { <a class="skip-link" href="#review">{t!(request.skip_to_decision)}</a> });
     let request = data.overview.detail.request;
     let pane = data.sidebar.view(&request);
-    let class = if pane.is_some() { "page page-beside" } else { "page page-request" };
+    let class = if pane.is_some() { "page page-beside" } else { "page" };
     let id = request.id.to_string();
     let cancel =
         request.can_cancel.then(|| view! { <CancelDialog request form={form::state_for::<CancelRequest>()} /> });
@@ -105,6 +105,7 @@ fn check_facts(data: &RequestPageData) -> CheckFacts {
         silent_since: overview.detail.silent_since,
         change_request: find_change_request(request, &overview.detail.timeline).cloned(),
         resubmitted_rejection: overview.resubmitted_rejection.clone(),
+        others_of_run: overview.others_of_run.clone(),
         newer_pending: overview.newer_pending.clone(),
         held_by: overview.held_by.clone(),
         refusals_if_enforced: overview.refusals_if_enforced.clone(),

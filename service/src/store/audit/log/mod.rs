@@ -149,7 +149,7 @@ pub(crate) async fn find_cancellation(
     Ok(Cancellation { reason, is_automatic: row.actor_id.is_none() })
 }
 
-/// Returns the comments on these requests, each with its request and author.
+/// Returns the comments and reviews of these requests, the oldest first, each with its request and author.
 pub async fn comments(
     tx: &Tx,
     organization: OrganizationId,
@@ -162,11 +162,15 @@ pub async fn comments(
         .filter(crate::store::requests::search::likely(events::Column::OrganizationId.eq(organization.0)))
         .filter(events::Column::RequestId.is_in(requests.iter().map(|id| id.0)))
         // Scan the requests' events instead of all comments.
-        .filter(crate::store::requests::search::likely(events::Column::Kind.eq(EventKind::RequestCommented.key())));
+        .filter(crate::store::requests::search::likely(
+            events::Column::Kind.is_in([EventKind::RequestCommented, EventKind::RequestReviewed].map(EventKind::key)),
+        ));
     let comment = |row: events::Model| {
         Some((RequestId(row.request_id?), MemberId(row.actor_id?), json::deserialize(&row.happening).ok()?))
     };
-    Ok(rows::read(tx, rows.as_query()).await?.into_iter().filter_map(comment).collect())
+    let mut rows = rows::read(tx, rows.as_query()).await?;
+    rows.sort_by_key(|row| row.sequence);
+    Ok(rows.into_iter().filter_map(comment).collect())
 }
 
 /// Returns all events of a break-glass session, the oldest first.

@@ -235,7 +235,9 @@ fn validate_action(args: &Args) -> Result<(), CliFailure> {
 }
 
 fn read_inputs(args: &Args) -> Result<RequestInputs, CliFailure> {
-    let command = shown_command::without_secrets(&args.command, std::env::vars_os())?;
+    // Access is approved for a time, in which any command can use it.
+    let is_covered = args.request.access.is_none() || args.bind_command;
+    let command = shown_command::without_secrets(if is_covered { &args.command } else { &[] }, std::env::vars_os())?;
     let inputs = RequestInputs { compares_command: args.bind_command, ..args.request.read_inputs(command)? };
     if let Some(file) = inputs.payload.drained_pipe()
         && args

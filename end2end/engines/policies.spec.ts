@@ -52,7 +52,9 @@ for (const host of ["github", "gitlab"] as const) {
     await expectExit(await repository.start(first, "ana", "plan", pullRequest), 0, /1 passed[^]*create.*Production/);
     expect(await exported()).toBe(before);
 
-    await expectExit(await repository.start(first, "ana", "apply"), 0, /create.*Production/);
+    // The file also drops the policy that protects production today, which needs that policy's approval.
+    await expectExit(await repository.start(first, "ana", "apply"), 0, /create.*Production[^]*waiting for approval/);
+    expect(await site.review("cy", (await site.pending())[0]!)).toBe(201);
     const applied = await exported();
     expect(applied).toContain('"name":"Production"');
     await expectExit(await repository.start(first, "ana", "apply"), 0, "No changes");

@@ -103,6 +103,7 @@ for (const host of ["github", "gitlab"] as const) {
     });
 
     test("staging comes first although its command differs, and no secret variable is stored", async ({ site }) => {
+      test.skip(host === "gitlab", "The recipe's job has one ID token, which works for one command.");
       const stagingFirst = { ...ONE_APPROVAL, name: "Staging first", requireSuccessIn: { environments: ["staging"] } };
       await createBoundPolicy(site.rest, stagingFirst, { environment: "api/production" });
       const recipe = (await site.recipe(host)).replace(/(exec )?(\.\/countersign run [^]*?deploy\.sh release\.yaml)/, (_, exec = "", run: string) => {

@@ -73,7 +73,8 @@ build_static_command() {
   local target
   target="$(uname -m)-unknown-linux-musl"
   if [ ! -d "$(in_root rustc --print sysroot)/lib/rustlib/$target" ] || ! command -v musl-gcc >/dev/null; then target="${target%musl}gnu"; fi
-  step "Building the command for $target" in_root env RUSTFLAGS="-C target-feature=+crt-static" \
+  # With static glibc, random numbers would otherwise need /dev/urandom.
+  step "Building the command for $target" in_root env RUSTFLAGS='-C target-feature=+crt-static --cfg getrandom_backend="linux_getrandom"' \
     cargo build --release --locked --package cli --target "$target"
   COMMAND="$CARGO_TARGET_DIR/$target/release/countersign"
 }

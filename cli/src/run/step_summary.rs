@@ -3,7 +3,6 @@
 use crate::exit;
 use crate::output::sanitize;
 use crate::progress::describe_outcome;
-use governance::request::Verdict;
 use governance::support::terminal::strip_colours;
 use governance::wire::requests::{RequestWithContext, ReviewView};
 use std::fs::OpenOptions;

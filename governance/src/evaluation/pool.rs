@@ -54,7 +54,7 @@ impl ApproverPool {
         eligible(policy, self.requesters, &self.roster)
     }
 
-    pub(crate) fn eligibility(&self, policy: &Policy, approval: impl Into<Approval>) -> Eligibility {
+    pub fn eligibility(&self, policy: &Policy, approval: impl Into<Approval>) -> Eligibility {
         approval.into().eligibility(policy, self.requesters, &self.roster)
     }
 

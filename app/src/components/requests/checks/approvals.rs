@@ -1,7 +1,6 @@
 //! The strip's step with a request's approvals, and the check that it can't get them.
 
 use governance::Action;
-use governance::request::Verdict;
 use governance::wire::requests::{PolicyProgress, RequestView};
 use leptos::prelude::*;
 use words::view;

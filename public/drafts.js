@@ -166,10 +166,6 @@ document.addEventListener("submit", ({ target: form, submitter, defaultPrevented
   });
 });
 
-document.addEventListener("click", ({ target }) => {
-  if (target instanceof Element && target.closest("[data-live-more] a")) withStorage(() => saveEdits((form) => form.getAttribute("id") === "selection"));
-});
-
 // The Back button restores what a field held, even if that text has been sent since.
 window.addEventListener("pageshow", ({ persisted }) => {
   if (persisted || isBackNavigation()) setTimeout(() => withStorage(showDrafts));

@@ -15,7 +15,6 @@ const MAX_STREAM_FAILURES = 3;
  * @property {boolean} more Whether there were more events than `events` holds.
  * @property {boolean} running Whether a break-glass session started or ended.
  * @property {boolean} sessions Whether any break-glass session changed.
- * @property {boolean} needed Whether an event is about a request that needs the user's action.
  * @property {Record<string, number>} counts
  *
  * @typedef {{ state?: string, news?: LiveUpdate }} Message

@@ -4,19 +4,14 @@
 // Markup:
 //   #live [data-since] [data-me] [data-follow]
 //                                     the page's newest event, the current member's id, and the URL of follow.js
-//   #live [data-says-news] [data-says-more-news] [data-says-gone]
-//                                     texts for others' actions, with {event} and {count}, and for a row that left its list
+//   #live [data-says-news] [data-says-more-news]
+//                                     texts for others' actions, with {event} and {count}
 //   #live [data-news]                 set once an event has happened since the page loaded. Each also fires `live-news` on the window
 //   [data-live]                       an element with an id, replaced when it changes. If the attribute has a value, replaced
-//                                     only when that value changes, so that a half-filled form stays
-//   [data-live-list]                  a list whose rows have ids. Rows update in place and never move. With the value "needed",
-//                                     it reloads only for events about its rows or about requests that need the user's action
-//   [data-live-more="id"] [data-says-one] [data-says-other]
-//                                     shows how many new rows that list has
+//                                     only when that value changes, so that a half-filled form stays. It waits while it's in use
 //   [data-live-unsaid="#id"]          the field that receives unsent text if its own field is replaced
 //   [data-live-again="1500"]          refetches the page at this interval in milliseconds, for changes that emit no event
-//   [data-live-requests]              the page shows requests outside a live list
-//   [data-live-runs]                  the page shows an open release, whose comparison depends on the runs of other requests
+//   [data-live-requests]              the page depends on requests, so it follows the events of all of them
 //   [data-live-sessions]              the page shows break-glass sessions
 //   [data-request]                    the id of the displayed request, whose events are announced
 //   [data-until-news]                 the result of the user's last action. Removed when someone else acts on the request
@@ -37,6 +32,9 @@ const REFRESH_DELAY_MS = 80;
 const MAX_JITTER_MS = 1_500;
 const ANNOUNCEMENT_DURATION_MS = 8_000;
 const RETRY_DELAY_MS = 10_000;
+/** How long rows stay in place after the pointer moved over them. */
+const AIMING_MS = 1_500;
+const HELD_CHECK_MS = 200;
 /** The URL of follow.js, resolved relative to this script. */
 const FOLLOW_SCRIPT_URL = new URL(root.dataset.follow ?? "", import.meta.url).href;
 
@@ -45,8 +43,6 @@ let lastSequence = Number(root.dataset.since);
 let workerPort;
 /** This page's own client, if the browser has no shared workers. @type {import("./follow.js").LiveClient | undefined} */
 let pageClient;
-/** The latest event sentence by request id, shown on rows that leave a list. @type {Map<string, string>} */
-const latestEventText = new Map();
 
 // ---- Receiving updates
 
@@ -98,7 +94,7 @@ function onMessage({ state, news }) {
 }
 
 /** @param {LiveUpdate} news */
-function applyUpdate({ last: newest, events, more, running, sessions, needed, counts }) {
+function applyUpdate({ last: newest, events, more, running, sessions, counts }) {
   const newEvents = events.filter(({ sequence }) => sequence > lastSequence);
   // The shared worker resends updates when another tab subscribes, so this page can already have seen this one.
   const isNew = newest > lastSequence;
@@ -108,26 +104,15 @@ function applyUpdate({ last: newest, events, more, running, sessions, needed, co
     window.dispatchEvent(new Event("live-news"));
   }
   updateCounters(counts);
-  for (const { request, says } of newEvents) latestEventText.set(request.id, says);
   const displayedId = query("[data-request]")?.dataset.request;
   const displayedEvents = newEvents.filter(({ request }) => request.id === displayedId);
   if (displayedEvents.length > 0) announceEvents(displayedEvents.filter(({ actor }) => actor?.id !== memberId));
   removeOutdatedResult(newEvents);
   // Every page shows the active break-glass sessions. Some pages also show every other change to sessions.
   const hasSessionChanges = sessions && document.querySelector("[data-live-sessions]");
-  const hasRunChanges = newEvents.some(({ kind }) => RUN_EVENTS.includes(kind)) && query("[data-live-runs]");
-  if (displayedEvents.length > 0 || (newEvents.some(({ actor }) => actor?.id === memberId) && query(LIST_SELECTOR))) scheduleRefresh();
-  else if ((isNew && (more || running || hasSessionChanges)) || hasRunChanges || affectsList(newEvents, needed)) scheduleJitteredRefresh();
-}
-
-const RUN_EVENTS = ["request.claimed", "request.succeeded", "request.failed"];
-const LIST_SELECTOR = "[data-live-list], [data-live-requests]";
-
-/** @param {LiveUpdate["events"]} events @param {boolean} needed */
-function affectsList(events, needed) {
-  if (events.length === 0) return false;
-  const isShown = events.some(({ request }) => document.getElementById(`request-${request.id}`));
-  return queryAll(LIST_SELECTOR).some((list) => list.dataset.liveList !== "needed" || needed || isShown);
+  const requestEvents = query("[data-live-requests]") ? newEvents : [];
+  if (displayedEvents.length > 0 || requestEvents.some(({ actor }) => actor?.id === memberId)) scheduleRefresh();
+  else if ((isNew && (more || running || hasSessionChanges)) || requestEvents.length > 0) scheduleJitteredRefresh();
 }
 
 /** Refreshes after a random delay, so that an organization's pages don't all hit the server at once. */
@@ -144,7 +129,7 @@ function updateCounters(counts) {
       const wrapper = /** @type {HTMLElement | null} */ (counter.closest("[data-counted]"));
       if (wrapper) wrapper.hidden = number === 0;
       // An overtaken request leaves its list without an event.
-      const affectsPage = name === "unread" || query(LIST_SELECTOR);
+      const affectsPage = name === "unread" || query("[data-live-requests]");
       if (affectsPage && before !== counter.textContent) scheduleJitteredRefresh();
     }
   }
@@ -237,10 +222,40 @@ const query = (selector, within = document) => within.querySelector(selector);
 const queryAll = (selector, within = document) =>
   [...within.querySelectorAll(selector)].filter((element) => element instanceof HTMLElement);
 
+/** Each part as the server sent it, before scripts and the user changed it. @type {WeakMap<Element, string>} */
+const servedHtml = new WeakMap(queryAll("[data-live]").map((part) => [part, part.outerHTML]));
+
 /** @param {Document} page */
 function patchPage(page) {
-  for (const part of queryAll("[data-live]")) replacePart(part, page.getElementById(part.id));
-  for (const list of queryAll("[data-live-list]")) mergeList(list, page.getElementById(list.id));
+  const held = [];
+  for (const old of queryAll("[data-live]")) {
+    const fresh = page.getElementById(old.id);
+    if (!fresh || !hasChanged(old, fresh)) continue;
+    if (isInUse(old)) held.push(old);
+    else replacePart(old, fresh);
+  }
+  refreshOnceFree(held);
+}
+
+/** @param {HTMLElement} old @param {HTMLElement} fresh */
+const hasChanged = (old, fresh) => old.dataset.live !== fresh.dataset.live || (!old.dataset.live && servedHtml.get(old) !== fresh.outerHTML);
+
+/** The rows over which the pointer last moved, and when. @type {{ rows?: Element | null, at: number }} */
+let pointer = { at: 0 };
+
+/** Returns whether a menu or a dialog is open in the part, or the user is aiming at one of its rows. @param {Element} part */
+function isInUse(part) {
+  const isAimedAt = part.contains(pointer.rows ?? null) && Date.now() - pointer.at < AIMING_MS;
+  return isAimedAt || part.matches(":popover-open, :has(:popover-open, dialog[open])");
+}
+
+/** @type {number | undefined} */
+let heldTimer;
+
+/** @param {Element[]} held the parts that are outdated, but in use */
+function refreshOnceFree(held) {
+  clearTimeout(heldTimer);
+  if (held.length > 0) heldTimer = setTimeout(() => (held.every(isInUse) ? refreshOnceFree(held) : scheduleRefresh()), HELD_CHECK_MS);
 }
 
 /** Schedules a refresh if the page waits for a change that emits no event. */
@@ -249,15 +264,11 @@ function schedulePoll() {
   if (part) scheduleRefresh(Number(part.dataset.liveAgain));
 }
 
-/** Returns whether the element is or contains an open popover or dialog. @param {Element} part */
-const hasOpenOverlay = (part) => part.querySelector(":popover-open, dialog[open]") !== null || part.matches(":popover-open");
-
-/** @param {HTMLElement} old @param {HTMLElement | null} fresh */
+/** @param {HTMLElement} old @param {HTMLElement} fresh */
 function replacePart(old, fresh) {
-  if (!fresh || hasOpenOverlay(old)) return;
+  for (const part of [fresh, ...queryAll("[data-live]", fresh)]) servedHtml.set(part, part.outerHTML);
   copyOpenDetails(old, fresh);
-  const [before, after] = [old.dataset.live, fresh.dataset.live];
-  if (before === after && (before !== "" || old.outerHTML === fresh.outerHTML)) return;
+  copySelection(old, fresh);
   const drafts = collectDrafts(old);
   const focused = focusedWithin(old);
   for (const element of fresh.querySelectorAll("[id]")) {
@@ -281,11 +292,17 @@ function copyOpenDetails(old, fresh) {
   });
 }
 
+/** Keeps the requests selected that are still listed. @param {Element} old @param {Element} fresh */
+function copySelection(old, fresh) {
+  const selected = queryAll(".row-choose > :checked", old).map((box) => box.getAttribute("value"));
+  for (const box of queryAll(".row-choose > input", fresh)) box.toggleAttribute("checked", selected.includes(box.getAttribute("value")));
+}
+
 /** @param {Element} part */
 const focusedWithin = (part) => (part.contains(document.activeElement) ? document.activeElement : null);
 
 /** The attributes that match an element to its replacement. */
-const IDENTITY_ATTRIBUTES = ["id", "name", "href", "for", "popovertarget"];
+const IDENTITY_ATTRIBUTES = ["id", "name", "value", "href", "for", "popovertarget"];
 
 /** Moves focus and the text selection to the replacement of the focused element. @param {Element} part @param {Element | null} previous */
 function restoreFocus(part, previous) {
@@ -325,65 +342,6 @@ function restoreDraft(part, name, text) {
   // Append to any text that the fallback field already has.
   field.value = field === fallbackField && field.value !== "" ? `${field.value}\n\n${text}` : text;
   field.dispatchEvent(new Event("input", { bubbles: true }));
-}
-
-/**
- * Updates rows in place. Until the user reloads, removed rows stay and are marked as gone, and new rows are only counted.
- * @param {Element} list @param {Element | null} fresh
- */
-function mergeList(list, fresh) {
-  if (!fresh) return;
-  const [oldRows, freshRows] = [list, fresh].map((parent) => new Map(queryAll("li[id]", parent).map((row) => [row.id, row])));
-  if (!oldRows || !freshRows) return;
-  if (oldRows.size === 0 || freshRows.size === 0) {
-    if (oldRows.size !== freshRows.size) list.replaceChildren(...fresh.childNodes);
-    return notifyListChanged(list);
-  }
-  const added = [...freshRows.keys()].filter((id) => !oldRows.has(id)).length;
-  // New rows push the last ones to the next page, so those aren't gone. A folded group has its own last rows.
-  const groups = added > 0 ? queryAll("ul:has(> li[id])", list).map((group) => [...group.children].map(({ id }) => id)) : [];
-  const pushedOut = new Set(groups.flatMap((ids) => ids.slice(ids.findLastIndex((id) => freshRows.has(id)) + 1)));
-  for (const [id, row] of oldRows) {
-    const freshRow = freshRows.get(id);
-    if (freshRow) copyOpenDetails(row, freshRow);
-    if (freshRow && (row.dataset.gone !== undefined || row.innerHTML !== freshRow.innerHTML)) replaceRow(row, freshRow);
-    else if (!freshRow && (!pushedOut.has(id) || latestEventText.has(requestIdOf(row)))) markRowGone(row);
-  }
-  notifyListChanged(list);
-  const more = query(`[data-live-more="${list.id}"]`);
-  const number = more && query("[data-number]", more);
-  if (!number) return;
-  more.hidden = added === 0;
-  const { saysOne = "", saysOther = "" } = more.dataset;
-  number.textContent = added === 1 ? saysOne : saysOther.replaceAll("{count}", String(added));
-}
-
-/** Triggers a recount of the selected rows (see app/src/islands/selection.rs). @param {Element} list */
-const notifyListChanged = (list) => list.dispatchEvent(new Event("change", { bubbles: true }));
-
-/** @param {Element} row */
-const requestIdOf = (row) => row.id.replace(/^request-/, "");
-
-/** @param {Element} row @returns {NodeListOf<HTMLInputElement>} */
-const checkboxes = (row) => row.querySelectorAll("input[type=checkbox]");
-
-/** @param {HTMLElement} row @param {HTMLElement} freshRow */
-function replaceRow(row, freshRow) {
-  const checkedValues = [...checkboxes(row)].filter(({ checked }) => checked).map(({ value }) => value);
-  const focused = focusedWithin(row);
-  freshRow = document.adoptNode(freshRow);
-  row.replaceWith(freshRow);
-  for (const box of checkboxes(freshRow)) box.checked = checkedValues.includes(box.value);
-  restoreFocus(freshRow, focused);
-}
-
-/** @param {HTMLElement} row */
-function markRowGone(row) {
-  if (row.dataset.gone !== undefined) return;
-  row.dataset.gone = "";
-  for (const box of checkboxes(row)) box.remove();
-  const note = row.querySelector("[data-live-gone]");
-  if (note) note.textContent = latestEventText.get(requestIdOf(row)) ?? root.dataset.saysGone ?? "";
 }
 
 // ---- Countdown
@@ -429,6 +387,9 @@ window.addEventListener("pageshow", ({ persisted }) => {
   scheduleRefresh();
 });
 window.addEventListener("pagehide", unsubscribe);
+for (const type of ["pointermove", "pointerdown"]) {
+  document.addEventListener(type, ({ target }) => (pointer = { rows: target instanceof Element ? target.closest(".rows") : null, at: Date.now() }));
+}
 
 // Text that the server echoed back after a failed submit is a draft too. Clear `defaultValue` so that it counts as edited.
 for (const field of queryAll("[data-live] textarea")) {

@@ -64,7 +64,6 @@ test("a draft stays with its request until it's sent or its author logs out, and
   await selected.check();
   await rest.post("/environments", { project: "api", name: "preview" });
   await rest.post("/requests", deployRequest({ payload, target: { environment: "api/preview" } }));
-  await bo.getByRole("link", { name: "1 new request" }).click();
   await expect(main(bo).locator("#inbox-list .row")).toHaveCount(3);
   await expect(selected).toBeChecked();
 

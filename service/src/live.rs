@@ -56,9 +56,7 @@ async fn load_with_permissions(
         events.remove(0);
     }
     caller.reader().retain(&tx, &mut events, |event| Some(event.request.id), system.now()).await?;
-    let waiting = requests::NeededRequests::load(&tx, caller, system.now()).await?;
-    let needed = events.iter().any(|event| waiting.ids.contains(&event.request.id.0));
-    let waiting = waiting.badge;
+    let waiting = requests::NeededRequests::load(&tx, caller, system.now()).await?.badge;
     let unread =
         notifications::count_unread(&tx, caller, Some(crate::notifications::MAX_UNREAD_COUNT), system.now()).await?;
     let unread = unread.notifications + unread.alerts;
@@ -70,7 +68,6 @@ async fn load_with_permissions(
         more,
         running,
         sessions,
-        needed,
         counts: LiveCounts { waiting, unread },
     };
     Ok((update, permissions))

@@ -14,33 +14,23 @@ pub const SELECTION_FORM_ID: &str = "selection";
 
 /// The form that opens the bulk review. CSS shows it while a request is selected. Once hydrated, it counts the selection
 /// and disables the requests that can't be reviewed together with the first selected one.
-///
-/// The checkboxes are in server-rendered rows, because `public/live.js` replaces those.
 #[island]
 pub fn SelectionBar() -> impl IntoView {
     let hydrated = hydrated();
-    let selected = RwSignal::new(Vec::<String>::new());
+    let count = RwSignal::new(0_usize);
     let addable = RwSignal::new(0);
     let (form, clear_button) = (NodeRef::<html::Form>::new(), NodeRef::<html::Button>::new());
     let rows = Rows::read;
     let update = move |rows: Rows| {
         rows.mark_mismatches();
-        selected.set(rows.selected().map(HtmlInputElement::value).collect());
+        count.set(rows.selected().count());
         addable.set(rows.addable().len());
     };
     form.on_load(move |form| {
         update(rows());
         // The browser restores checked boxes on back navigation.
         dom::listen(&form, ev::pageshow, move |_| update(rows()));
-        dom::listen(&form, ev::change, move |event| {
-            let rows = rows();
-            // A live update fires `change` on the list, after it has replaced rows.
-            if dom::target(&event).is_some_and(|target| target.id() == INBOX_LIST_ID) {
-                let selected = selected.get_untracked();
-                rows.0.iter().filter(|row| selected.contains(&row.value())).for_each(|row| row.set_checked(true));
-            }
-            update(rows);
-        });
+        dom::listen(&form, ev::change, move |_| update(rows()));
     });
     // Either button disappears once pressed, so both move the focus.
     let select_alike = move |_| {
@@ -61,7 +51,6 @@ pub fn SelectionBar() -> impl IntoView {
             dom::focus(&first, event.detail() == 0);
         }
     };
-    let count = Memo::new(move |_| selected.with(Vec::len));
     let summary = move || t!(inbox.selected, count = count.get());
     view! {
         <form id=SELECTION_FORM_ID method="get" action="/approvals/bulk" class="selection" node_ref=form data-hydrated=hydrated>

@@ -22,9 +22,6 @@ pub struct LiveUpdate {
     pub running: bool,
     /// Whether a break-glass session changed in any way. Only pages about sessions refresh for that.
     pub sessions: bool,
-    /// Whether one of the events is about a request that needs the user's approval now.
-    #[serde(default)]
-    pub needed: bool,
     pub counts: LiveCounts,
 }
 

@@ -122,7 +122,7 @@ pub fn RequestRow(
                 {changes_line(&request)}
             </div>
             <div class="row-side">{standing.map(|standing| view! { <ProgressLine progress=standing /> })}{approvers}</div>
-            <div class="row-end" data-live-gone="">
+            <div class="row-end">
                 {mark}
                 {selectable.then(|| view! { <span class="row-unlike" hidden=true></span> })}
             </div>

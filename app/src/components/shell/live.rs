@@ -34,7 +34,6 @@ pub(super) fn LiveUpdates(from: LiveUpdateState) -> impl IntoView {
             data-waiting=from.waiting.to_string()
             data-says-news=t!(frame.live_news, event = "{event}")
             data-says-more-news=t!(frame.live_more_news, event = "{event}", count = "{count}")
-            data-says-gone=t!(frame.live_gone)
         ></div>
         <Script name="live.js" text=include_str!("../../../../public/live.js") />
         <Script name="islands.js" text=include_str!("../../../../public/islands.js") />

@@ -24,7 +24,7 @@ use crate::components::shell::Shortcuts;
 use crate::islands::INBOX_LIST_ID;
 use crate::islands::selection::SelectionBar;
 use crate::kit::{
-    Card, Choice, Disclosure, FilterChips, FilterForm, Glyph, Icon, LinkButton, PageHeader, Pagination, Tab, Tabs,
+    Card, Choice, Disclosure, FilterChips, FilterForm, Glyph, LinkButton, PageHeader, Pagination, Tab, Tabs,
 };
 use crate::moment::Moment;
 use crate::pages::filters::{ignored_filters_notice, period_menu, unknown_name_notices};
@@ -112,12 +112,12 @@ fn render_page(data: InboxPageData) -> impl IntoView {
 
     let count = results.items.iter().filter(|request| !is_folded(&query, request)).count();
     let announcement = t!(inbox.requests, count);
+    let is_selectable = query.view.is_pending();
     let pagination = pagination(&query, results.next.as_deref(), count);
     let list = match results.items.is_empty() {
         true => empty_inbox(&query, &context),
         false => request_list(&query, results.items, rows, moment),
     };
-    let list = live_list(&query, list);
 
     view! {
         <Title text=title />
@@ -125,11 +125,14 @@ fn render_page(data: InboxPageData) -> impl IntoView {
             <PageHeader title=t!(inbox.title) actions />
             <div id="inbox-tabs" data-live=""><Tabs label=t!(inbox.title) tabs /></div>
             <FilterForm parts="inbox-tabs inbox-found">{form}</FilterForm>
-            <div id="inbox-found" class="stack" data-found=announcement>
+            <div id="inbox-found" class="stack" data-live="" data-live-requests="" data-found=announcement>
                 {ignored}
                 {unknown_name_notices(unknown.0.iter().map(|error| &error.message))}
                 <FilterChips filters clear=unfiltered_url />
-                {list}
+                <div>
+                    <Card flush=true><div id=INBOX_LIST_ID>{list}</div></Card>
+                    {is_selectable.then(|| view! { <SelectionBar /> })}
+                </div>
                 {pagination}
             </div>
         </div>
@@ -188,30 +191,6 @@ fn request_list(query: &InboxQuery, requests: Vec<RequestWithContext>, facts: Ro
         view! { <div class="inbox-replaced"><Disclosure summary><ul class=class>{rows}</ul></Disclosure></div> }
     });
     view! { <ul class=class id="inbox">{rows(current)}</ul> {folded} }.into_any()
-}
-
-/// Adds the notice of new requests, and the bar for selected ones.
-fn live_list(query: &InboxQuery, list: AnyView) -> AnyView {
-    let refresh_url = query.page_url(query.after.as_deref());
-    let reloads_for = if query.view == InboxTab::Waiting { "needed" } else { "" };
-    // Row selection depends on the tab and not on the current rows, because live updates can add rows.
-    let selectable = query.view.is_pending();
-    view! {
-        <div>
-            <p
-                class="live-more"
-                data-live-more=INBOX_LIST_ID
-                data-says-one=t!(inbox.arrived_one)
-                data-says-other=t!(inbox.arrived_other, count = "{count}")
-                hidden=true
-            >
-                <a class="btn btn-primary" href=refresh_url><Icon glyph=Glyph::RefreshCw /> <span data-number=""></span></a>
-            </p>
-            <Card flush=true><div id=INBOX_LIST_ID data-live-list=reloads_for>{list}</div></Card>
-            {selectable.then(|| view! { <SelectionBar /> })}
-        </div>
-    }
-    .into_any()
 }
 
 /// `next` is the cursor of the next page.

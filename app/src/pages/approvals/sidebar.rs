@@ -80,7 +80,6 @@ impl InboxSidebar {
             view! { <a class="beside-more" href=href>{InboxTab::Pending.title()} <Icon glyph=Glyph::ChevronRight /></a> }
         });
         let has_shortcuts = use_context::<Shortcuts>().unwrap_or_default() == Shortcuts::On;
-        let reloads_for = if list.view == InboxTab::Waiting { "needed" } else { "" };
         let current_index = lines.iter().position(|line| line.id == current).unwrap_or_default();
         let is_folded = |line: &&RequestWithContext| list.view == InboxTab::Waiting && line.superseded_by.is_some();
         let unfolded = lines.len() - lines.iter().filter(is_folded).count();
@@ -100,7 +99,7 @@ impl InboxSidebar {
                 <current-line>
                     <nav class="beside" aria-label=t!(inbox.beside_label)>
                         <a class="beside-title" href=inbox_url><Icon glyph=Glyph::ChevronLeft /> {list.view.title()}</a>
-                        <div id=BESIDE_LIST_ID data-live-list=reloads_for><ul class="rows">{rows}</ul> {folded}</div>
+                        <div id=BESIDE_LIST_ID data-live-requests=""><ul class="rows">{rows}</ul> {folded}</div>
                         {others}
                     </nav>
                 </current-line>
@@ -130,7 +129,6 @@ fn row(line: &RequestView, list: &InboxQuery, current: RequestId, is_far_above: 
                     <a href=list.request_url(line.id) aria-current=is_current><span class="row-reason" dir="auto">{title}</span></a>
                 </p>
                 {action_summary.map(|text| view! { <p class="beside-place">{text}</p> })}
-                <p class="row-meta" data-live-gone=""></p>
             </div>
         </li>
     }

@@ -63,7 +63,7 @@ async fn load() -> Result<HomePageData, AppError> {
     };
     let more = PageRequest { after: None, limit: Some(5 * MAX_ITEMS_PER_LIST) };
     let mut approvals = requests::list_with_context(&system, caller, &waiting, &more).await?.items;
-    approvals.sort_by_key(|request| request.superseded_by.is_some());
+    approvals.retain(|request| request.superseded_by.is_none());
     approvals.truncate(usize::try_from(MAX_ITEMS_PER_LIST).unwrap_or_default());
     let (mut reviews, mut active_sessions) = (Vec::new(), viewer.active_break_glass.clone());
     if viewer.can(Permission::BreakGlassReview) {
@@ -226,7 +226,7 @@ fn TaskList(
 }
 
 fn empty_task_list(counts: &InboxCounts) -> AnyView {
-    let text = match counts.pending {
+    let text = match counts.others {
         0 => t!(home.none_pending).to_owned(),
         many => t!(home.pending_for_others, count = many),
     };

@@ -80,7 +80,7 @@ fn render(data: AlertsPageData) -> impl IntoView {
     };
     view! {
         <Title text=t!(notifications.alerts) />
-        <div class="page page-narrow">
+        <div id="notifications" class="page page-narrow" data-live="" data-live-requests="">
             <PageHeader
                 title=t!(notifications.title)
                 description=t!(notifications.alerts_description)

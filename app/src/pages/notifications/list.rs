@@ -98,7 +98,7 @@ fn render(data: NotificationsPageData) -> impl IntoView {
     };
     view! {
         <Title text=t!(notifications.title) />
-        <div class="page page-narrow">
+        <div id="notifications" class="page page-narrow" data-live="" data-live-requests="">
             <PageHeader
                 title=t!(notifications.title)
                 description=t!(notifications.description)

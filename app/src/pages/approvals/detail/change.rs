@@ -1,6 +1,5 @@
 //! The second zone of a request's page: the summary of its changes, the payload, and all else that an approval covers.
 
-use governance::request::RELEASE_ACTIONS;
 use governance::{Action, Executor};
 use leptos::prelude::*;
 use words::view;
@@ -32,13 +31,12 @@ pub(super) fn render(data: &mut RequestPageData) -> AnyView {
     let base = comparison.map(|comparison| (comparison.base.number, comparison.same_as, &comparison.summary.headline));
     let commit_base = data.overview.context.commits.as_ref().map(|range| range.base.number);
     let base_key = format!("base {base:?} {commit_base:?}");
-    let follows_runs = (request.state.is_open() && RELEASE_ACTIONS.contains(&request.action)).then_some("");
     let since = data.changes_since_earlier.take().map(|diff| view! { <ResubmissionCard diff /> });
     let options = Some(data.viewer_options.clone());
     let detail = &mut data.overview.detail;
     let earlier = detail.earlier.take().map(|earlier| earlier.bound);
     view! {
-        <div id="changes" class="card zone" data-live=base_key data-live-runs=follows_runs>
+        <div id="changes" class="card zone" data-live=base_key>
             {summary}
             <PolicyChangesCard changes=std::mem::take(&mut detail.changes) />
             <RequestedSession request payload=detail.payload.take() />

@@ -70,14 +70,14 @@ fn render_page(mut data: RequestPageData) -> impl IntoView {
         data.can_decide().then(|| view! { <a class="skip-link" href="#review">{t!(request.skip_to_decision)}</a> });
     let request = data.overview.detail.request;
     let pane = data.sidebar.view(&request);
-    let class = if pane.is_some() { "page page-beside" } else { "page" };
+    // Other requests can supersede an open one, or change what it's compared with.
+    let follows_others = request.state.is_open().then_some("");
     let id = request.id.to_string();
     let cancel =
         request.can_cancel.then(|| view! { <CancelDialog request form={form::state_for::<CancelRequest>()} /> });
     view! {
-        <div class=class data-request=id>
-            {skip_link}
-            {pane}
+        <div class="page" data-request=id>
+            <div id="beside" class="contents" data-live="" data-live-requests=follows_others>{skip_link} {pane}</div>
             <div class="request">
                 <DraftEnterGuard />
                 {title}

@@ -2,7 +2,6 @@
 //
 //   <form data-draft="request id">   its text is a draft. It stays until it's sent, until logout, or for a week
 //   any other POST form              its edits return after another form of the same page was submitted
-//   #selection                       its checkboxes return after the list was reloaded for new rows
 
 const DRAFT_PREFIX = "draft:";
 const DRAFT_LIFETIME_MS = 7 * 24 * 3_600_000;

@@ -7,6 +7,7 @@
 //     <button type="button">            if present, updates happen only when it's pressed
 //     [data-outdated]                   with such a button, shown while the response is for other values than the form's
 //     [data-scripted] [data-unscripted] elements shown only with this script, or only without it
+//     [data-fills="name"] [data-value]  in the response: a value for the form's field, unless the user has changed that
 //     <template>                        the message for a failed request
 //   </form-answer>
 
@@ -20,8 +21,11 @@ class FormAnswer extends HTMLElement {
   #currentHtml = "";
   /** The form's values that the displayed response is for. @type {string | undefined} */
   #answeredBody;
+  /** The values that responses last gave for fields. @type {Map<string, string>} */
+  #filled = new Map();
 
   connectedCallback() {
+    this.#filled = this.#readFills();
     if (this.#output) this.#currentHtml = normalizedHtml(this.#output);
     for (const part of this.#queryAll("[data-scripted]")) part.hidden = false;
     for (const part of this.#queryAll("[data-unscripted]")) part.hidden = true;
@@ -92,6 +96,19 @@ class FormAnswer extends HTMLElement {
     if (normalizedHtml(part) === this.#currentHtml) return;
     this.#currentHtml = normalizedHtml(part);
     this.#output?.replaceChildren(part.content);
+    this.#fillFields();
+  }
+
+  #fillFields() {
+    for (const [name, value] of this.#readFills()) {
+      const field = this.#form?.elements.namedItem(name);
+      if (field && "value" in field && field.value === this.#filled.get(name)) field.value = value;
+      this.#filled.set(name, value);
+    }
+  }
+
+  #readFills() {
+    return new Map([...this.#queryAll("[data-fills]")].map(({ dataset }) => [dataset.fills ?? "", dataset.value ?? ""]));
   }
 
   /** @param {string | undefined} message */

@@ -57,6 +57,12 @@ test("a new action previews its title, and the policy editor finds it in a long 
   await owner.getByRole("button", { name: "Create action" }).click();
   await expectNotice(owner, "The action Job Run 17 was created.");
 
+  await rest.post("/actions", { key: "dns.change", payloadSchema: { required: ["record"], properties: { record: { type: "string" } } } });
+  await visit(owner, "/requests/new");
+  await field(owner, "Action").selectOption("dns.change");
+  await expect(field(owner, "Payload")).toHaveValue('{\n  "record": ""\n}');
+  await expect(field(owner, "Media type")).toHaveValue("application/json");
+
   await visit(owner, "/approval-policies/new");
   await actionsSelect(owner).selectOption("chosen");
   await owner.getByRole("searchbox", { name: "Search actions" }).fill("run 17");

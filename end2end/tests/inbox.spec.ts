@@ -199,7 +199,12 @@ test("on a phone, the filters collapse and nothing overflows horizontally", { ta
   await rest.post("/projects", { slug: long, name: "Long" });
   const [one, two] = (await openDeployments(rest, 2, { payload: PAYLOAD, reason: `${"unbroken".repeat(40)} \u05d3\u05e0\u05d4` })) as [any, any];
   const bo = await join(BO);
+  await bo.setViewportSize({ width: 1280, height: 800 });
+  await visit(bo, "/approvals");
+  const lines = await row(bo, two.number).locator(".row-main").evaluate((cell) => cell.clientHeight / parseFloat(getComputedStyle(cell).lineHeight));
+  expect(Math.round(lines)).toBeLessThanOrEqual(3);
   await bo.setViewportSize(PHONE);
+  for (const part of [".row-number", ".row-asked"]) await expect(row(bo, two.number).locator(part)).toBeVisible();
   await visit(bo, "/approvals?project=api&type=release");
   const fold = main(bo).locator("summary").filter({ hasText: "Filter" });
   await expect(fold).toContainText("2");

@@ -202,34 +202,63 @@ test("a page falls back to polling if the event stream is blocked", async ({ own
   await expect(card(owner, "Activity")).toContainText("Ana approved", { timeout: 30_000 });
 });
 
-test("the inbox updates in place: rows don't move, new ones are counted and decided ones are marked", async ({ owner, join, rest, visit }) => {
+/** Returns what a page says, without the times that pass between two loads. */
+const textOf = async (page: Page) => (await main(page).innerText()).replace(/just now|\d+ \w+ ago|in \d+ \w+/g, "");
+
+test("open pages say what a fresh load says, through the whole life of a request", async ({ join, rest, visit }) => {
+  test.slow();
   await createApiProject(rest);
   await createTeamsAndRole(rest);
-  await createBoundPolicy(rest, { ...TWO_APPROVALS, name: "One approval", quorum: { minApprovals: 1 } }, { environment: "api/production" });
+  await createBoundPolicy(rest, TWO_APPROVALS, { environment: "api/production" });
   const [ana, bo] = [await join(ANA), await join(BO)];
-  const first = await rest.post("/requests", deployRequest({ reason: "The first" }));
-  await rest.post("/requests", deployRequest({ reason: "The second" }));
-  await visit(ana, "/approvals");
-  await waitForLiveConnection(ana);
-  await markDocument(ana);
-  const rows = main(ana).locator("li.row");
-  await expect(rows).toHaveCount(2);
-  await main(ana).getByText("1 superseded request").click();
+  const open = (version: string) => rest.post("/requests", deployRequest({ payload: { mediaType: "application/yaml", text: `image: api:${version}` } }));
+  const approve = (page: Page, id: string) => page.request.post(`/api/v1/requests/${id}/reviews`, { data: { verdict: "approve" }, failOnStatusCode: true });
+  const pages: Page[] = [];
+  const keepOpen = async (path: string) => {
+    const page = await ana.context().newPage();
+    await visit(page, path);
+    await waitForLiveConnection(page);
+    await markDocument(page);
+    pages.push(page);
+    return page;
+  };
+  const expectFresh = (step: string, shown = pages) =>
+    test.step(step, async () => {
+      for (const page of shown) {
+        await expect(async () => {
+          await ana.goto(page.url());
+          expect(await textOf(page)).toBe(await textOf(ana));
+        }, page.url()).toPass({ timeout: 10_000 });
+      }
+    });
 
-  expect((await bo.request.post(`/api/v1/requests/${first.id}/reviews`, { data: { verdict: "reject", comment: "Not today." } })).status()).toBe(201);
-  await expect(rows.filter({ hasText: "The first" }).getByText(/^Bo /)).toBeVisible();
-  await expect(rows).toHaveCount(2);
+  for (const path of ["/", "/approvals", "/approvals?view=decided", "/notifications"]) await keepOpen(path);
+  const first = await open("1.0");
+  const request = await keepOpen(`/approvals/${first.id}`);
+  await expectFresh("opened");
+  await approve(bo, first.id);
+  await expectFresh("approved by one");
 
-  await rest.post("/requests", deployRequest({ reason: "The third" }));
-  const more = ana.getByRole("link", { name: "1 new request" });
-  await expect(more).toBeVisible();
-  await expect(rows).toHaveCount(2);
-  // The third replaces the second, which leaves the badge.
-  await expect(ana.getByRole("navigation", { name: "Main" }).getByText("1", { exact: true })).toBeVisible();
-  await expectNoReload(ana);
-  await more.click();
-  await expect(rows).toHaveCount(2);
-  await expect(rows.first()).toContainText("The third");
+  await request.locator("#request-head [popovertarget]").first().click();
+  await approve(ana, first.id);
+  await expectFresh("approved, while a menu is open", pages.slice(0, -1));
+  await expect(request.locator(":popover-open")).toBeVisible();
+  await request.keyboard.press("Escape");
+  await expectFresh("approved");
+
+  const second = await open("1.1");
+  await expectFresh("a newer one is opened");
+  for (const page of [ana, bo]) await approve(page, second.id);
+  await expectFresh("the newer one is approved");
+  await expect(request.locator("#checks")).toContainText(`A newer request, #${second.number}, is also waiting.`);
+  const { claimId } = await rest.post(`/requests/${second.id}/claim`, { payloadDigest: second.payload.digest });
+  await expectFresh("the newer one runs");
+  await rest.post(`/requests/${second.id}/result`, { claimId, status: "succeeded" });
+  await expectFresh("the newer one succeeded");
+  await expect(pages[2]!.locator(`#request-${first.id}`)).toContainText(`Superseded by #${second.number}`);
+  await rest.post(`/requests/${first.id}/cancellation`, { comment: "Outdated" });
+  await expectFresh("cancelled");
+  for (const page of pages) await expectNoReload(page);
 });
 
 test("if someone else decides first, the review's text stays as a comment", async ({ join, rest, visit }) => {

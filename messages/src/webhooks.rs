@@ -105,6 +105,10 @@ pub struct WebhookView {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub previous_secret_until: Option<Timestamp>,
+    /// The time until which nothing but tests is sent, because the receiver asked for that or failed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
+    pub paused_until: Option<Timestamp>,
     /// The most recently attempted delivery.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_delivery: Option<LastDelivery>,

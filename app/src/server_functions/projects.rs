@@ -31,8 +31,8 @@ pub async fn create_project(
     #[server(default)] once: String,
 ) -> Result<(), AppError> {
     let body = project_body(name, slug, &aliases);
-    let names: Vec<String> =
-        environments.split(',').map(str::trim).filter(|name| !name.is_empty()).map(str::to_owned).collect();
+    let typed = environments.trim();
+    let names = service::directory::import::split_environments(typed).unwrap_or_else(|| vec![typed.to_owned()]);
     let mut new = projects::NewProject::new(body, names);
     new.team = team;
     new.service_account = service_account;

@@ -47,7 +47,10 @@ pub(super) fn print_with(
     if !reason.is_empty() {
         writeln!(out, "  {}", sanitize(reason))?;
     }
+    let has_id_token = request.context.origin.is_some();
     let token_note = match opened_by {
+        Some(owner) if has_id_token => t!(requests.with_id_token_of, owner = sanitize(&owner.name)),
+        None if has_id_token => t!(requests.with_id_token).to_owned(),
         Some(owner) => t!(requests.with_token_of, owner = sanitize(&owner.name)),
         None if *via_token => t!(requests.with_token).to_owned(),
         None => String::new(),

@@ -19,7 +19,7 @@ fn approval_during_the_wait_leads_to_claim_run_and_report() {
     assert_eq!(sandbox.read("told").unwrap(), "42 01900000-0000-7000-8000-000000000042\n");
     let opened: Value = serde_json::from_str(&server.stub.calls()[0].body).unwrap();
     let body = json!({ "action": "release.deploy", "target": { "project": "api", "environment": "production" },
-        "reason": "--no-cache: fix checkout" });
+        "reason": "--no-cache: fix checkout", "command": ["sh", "-c", script] });
     assert_eq!(opened, body);
     let lines: Vec<String> = server.stub.calls().iter().map(|call| call.line.clone()).collect();
     assert!(lines[1].ends_with("?wait=25&while=pending&reviews=0"), "{lines:?}");

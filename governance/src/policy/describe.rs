@@ -89,7 +89,7 @@ pub fn describe_fields(template: &Template, roster: &Roster, known_actions: &Act
     let escalation = escalation.map(|Escalation { after, to }| {
         t!(policy.escalation_value, team = roster.team_name(to), hours = in_hours(after))
     });
-    let named: Vec<Cow<str>> = actions.iter().map(|action| known_actions.name(*action)).collect();
+    let named: Vec<Cow<str>> = actions.iter().map(|action| known_actions.short_name(*action)).collect();
     let texts = [
         (t!(policy.field_name), name.clone()),
         (

@@ -105,7 +105,7 @@ impl Request {
     }
 
     /// Returns the number of the request that has run or can run in this one's place, unless someone overrode that.
-    pub(super) fn out_of_date_by(&self) -> Option<u64> {
+    pub fn out_of_date_by(&self) -> Option<u64> {
         let State::Approved { despite, .. } = self.state else { return None };
         let newer = self.ran_since.map(|(_, newer)| newer).or(self.queue_position.replaced_by);
         newer.filter(|newer| despite != Some(*newer))
@@ -150,6 +150,13 @@ impl Request {
         }
         self.superseded_by = Some((newer.id, newer.number));
         Some(Outcome::new(self, newer.opener(), now, EventDetail::RequestSuperseded { by: newer.number }))
+    }
+
+    /// Cancels a pending request that its own requester has resubmitted as `newer`. A job's request stays, because the job
+    /// waits for it.
+    pub fn cancel_as_resubmitted(self, newer: &Self, now: Timestamp) -> Option<Outcome> {
+        let is_own = self.requester == newer.requester && self.opener().member_id() == Some(newer.requester);
+        if is_own && self.state_at(now) == StateName::Pending { self.cancel_for(newer, now) } else { None }
     }
 
     /// Cancels the request, because `newer` replaces it. Countersign does that, but the state can only name a member, so

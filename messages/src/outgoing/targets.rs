@@ -124,8 +124,13 @@ pub struct TargetNames {
 impl TargetNames {
     /// Returns a phrase such as "project api, cluster eu-1".
     pub fn describe(&self) -> String {
-        let projects = self.projects.iter().map(|name| t!(webhooks.project, name));
-        let all = Vec::from_iter(projects.chain(self.clusters.iter().map(|name| t!(webhooks.cluster, name))));
+        let shown = |name: &String| match name.parse::<ProjectId>() {
+            Ok(_) => t!(webhooks.deleted_name).to_owned(),
+            Err(_) => name.clone(),
+        };
+        let projects = self.projects.iter().map(shown).map(|name| t!(webhooks.project, name));
+        let clusters = self.clusters.iter().map(shown).map(|name| t!(webhooks.cluster, name));
+        let all = Vec::from_iter(projects.chain(clusters));
         if all.is_empty() { t!(webhooks.all_targets).to_owned() } else { all.join(", ") }
     }
 }

@@ -31,7 +31,7 @@ pub(super) async fn start_session(page: &Page) -> String {
     page.group("Environments").check("api/production");
     page.check("I understand");
     page.press("Start break-glass").await;
-    page.assert_notice("Break-glass is active.");
+    page.assert_notice("You started break-glass.");
     page.path()
 }
 

@@ -112,7 +112,7 @@ async fn freeze_all_of_production(owner: &Page, rest: &Rest) {
 
 async fn start_break_glass_by_name(owner: &Page) {
     owner.open("/break-glass/start").await;
-    owner.card("3. Targets").find("[type=checkbox]").assert_absent();
+    owner.card("Targets").find("[type=checkbox]").assert_absent();
     owner.fill("Reason", "Checkout is down");
     owner.check("Release Deploy");
     owner.group("Environments").fill("Add environments", "app-7/production,");
@@ -183,4 +183,20 @@ async fn environments_lists_every_project_and_members_has_the_invitations() {
     bo.field("Email addresses").assert_absent();
     bo.open("/environments").await;
     bo.link("New project").assert_absent();
+}
+
+#[tokio::test]
+async fn renamed_project_is_found_by_each_of_its_names() {
+    let acme = acme().await;
+    let project = acme.create_api_project().await.project;
+    acme.rest.post("/requests", super::acme::deployment()).await;
+    let renamed = json!({ "slug": "storefront", "name": "Storefront", "aliases": ["api"] });
+    acme.rest.put(&format!("/projects/{project}"), renamed).await;
+    let owner = acme.owner().await;
+    owner.open("/approvals?view=mine&q=storefront").await;
+    owner.main().assert_contains("Fix checkout");
+    owner.open("/environments?q=api").await;
+    owner.main().assert_contains("storefront");
+    owner.open("/environments?page=9").await;
+    owner.main().assert_lacks("No projects yet");
 }

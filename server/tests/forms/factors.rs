@@ -191,7 +191,7 @@ async fn starting_break_glass_needs_a_second_factor_if_the_organization_requires
     desk.check("I understand");
     desk.fill("Code", &next_code(&acme, &app.key));
     desk.press("Start break-glass").await;
-    desk.assert_notice("Break-glass is active.");
+    desk.assert_notice("You started break-glass.");
 }
 
 #[tokio::test]

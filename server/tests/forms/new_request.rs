@@ -72,6 +72,8 @@ async fn form_describes_the_target_and_payload_of_an_action() {
     owner.press("Preview").await;
     preview(&owner).assert_contains("Target: a project.");
     preview(&owner).assert_contains("The payload must be JSON that matches its schema.");
+    assert_eq!(owner.field("Payload").value(), "{\n  \"record\": null\n}");
+    assert_eq!(owner.field("Media type").value(), "application/json");
 
     owner.expand("Choose a project or cluster instead");
     owner.select("Project", "Public API");
@@ -82,4 +84,20 @@ async fn form_describes_the_target_and_payload_of_an_action() {
     owner.fill("Payload", r#"{ "record": "api.example.com" }"#);
     owner.press("Open request").await;
     owner.assert_notice("needed no approval: no policy applies.");
+    owner.main().assert_lacks("helm template");
+}
+
+#[tokio::test]
+async fn environment_of_another_project_is_refused_without_its_id() {
+    let acme = acme().await;
+    acme.create_api_project().await;
+    acme.create("/projects", json!({ "slug": "web", "name": "Website" })).await;
+    let owner = acme.owner().await;
+    owner.open("/requests/new").await;
+    owner.select("Action", "Release Deploy");
+    owner.select("Environment", "api / staging");
+    owner.expand("Choose a project or cluster instead");
+    owner.select("Project", "Website");
+    owner.press("Open request").await;
+    owner.field("Environment").assert_described("belongs to another project");
 }

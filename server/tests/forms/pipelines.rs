@@ -50,7 +50,7 @@ async fn trusting_a_pipeline_shows_its_recipe_and_then_its_first_request() {
     for part in [r#"branches: ["trunk"]"#, "--project api --environment production", acme.site.system.base_url()] {
         owner.main().find("pre").assert_contains(part);
     }
-    ["cargo install", "Enter your GitHub name", "No request yet"]
+    ["cargo install", "Enter your GitHub name", "No request with this pipeline's ID token yet"]
         .into_iter()
         .for_each(|part| owner.main().assert_shows(part));
     owner.select("Deploys to", "api / staging");

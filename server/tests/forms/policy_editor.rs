@@ -378,3 +378,22 @@ async fn the_list_says_what_a_policy_needs_and_when() {
         assert_eq!(owner.find("tbody tr").containing(name).find("td").texts()[1..3], expected);
     }
 }
+
+#[tokio::test]
+async fn chosen_actions_need_one_and_office_hours_stay_ticked() {
+    let acme = acme().await;
+    let owner = acme.owner().await;
+    owner.open("/approval-policies/new").await;
+    owner.fill("Name", "Nights");
+    bind_later(&owner, "Project");
+    choose_actions(&owner, &[]);
+    owner.expand("Days and hours");
+    owner.check("Outside office hours");
+    owner.press("Create policy").await;
+    owner.assert_contains("Choose at least one action");
+
+    choose_actions(&owner, &["Release Deploy"]);
+    owner.press("Create policy").await;
+    owner.open(&format!("{}/edit", owner.url().path())).await;
+    assert!(owner.find("[name=outsideOfficeHours]").is_checked());
+}

@@ -40,7 +40,7 @@ async fn one_list_and_one_policy_let_each_team_approve_its_own_services_and_late
     let cy = acme.join_as("Cy", &["member"], &["Search"]).await;
     owner.open("/approval-policies/new").await;
     owner.card("Summary").assert_contains("The project's team");
-    owner.assert_contains("A restricted project is approved by its own team.");
+    owner.assert_contains("The project's team, or else everyone who can review");
     owner.fill("Name", "Production");
     owner.press("Create policy").await;
     owner.open("/environments").await;

@@ -76,7 +76,7 @@ async fn approved_release_links_to_the_newer_pending_one() {
     let newer = open_request(&job_of_run(&acme, "2").await, release("1.1")).await;
 
     bo.open(&approved.page).await;
-    bo.find("#checks").assert_shows(&format!("A newer request, #{}, is waiting for approval.", newer.number));
+    bo.find("#checks").assert_shows(&format!("A newer request, #{}, is also waiting.", newer.number));
     assert_eq!(bo.find("#check-newer").link(&format!("#{}", newer.number)).attribute("href"), newer.page);
 }
 

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::acme::{Installation, acme, deployment, merged, one_approval, two_approvals};
+use super::acme::{BoundPolicy, Installation, acme, deployment, merged, one_approval, two_approvals};
 use super::steps::{OpenedRequest, approve_and_confirm, open_request, reject};
 
 /// Binds the policy to production, and requests a deployment as the owner.
@@ -24,6 +24,8 @@ async fn one_rejection_closes_the_request_which_can_be_resubmitted() {
     bo.main().assert_contains("Not on a Friday.");
 
     let owner = acme.owner().await;
+    owner.open("/notifications").await;
+    owner.main().assert_contains("Not on a Friday.");
     owner.open(&page).await;
     owner.follow("Resubmit").await;
     assert_eq!(owner.heading().text(), format!("Resubmit #{number}"));
@@ -181,4 +183,52 @@ async fn reevaluating_moves_a_request_to_the_newer_version_of_its_policy() {
     owner.assert_notice("Re-evaluated. The request uses the current versions of its policies.");
     owner.main().assert_shows("0 of 2");
     owner.button("Re-evaluate").assert_absent();
+}
+
+#[tokio::test]
+async fn resubmitting_ones_own_pending_request_cancels_it() {
+    let acme = acme().await;
+    let actions = json!({ "actions": ["manifest.apply"] });
+    acme.protect_production(merged(one_approval(), actions)).await;
+    acme.join("Bo").await;
+    let owner = acme.owner().await;
+    let first = open_request(&owner.rest(), merged(deployment(), json!({ "action": "manifest.apply" }))).await;
+    owner.open(&format!("/requests/new?from={}", first.id)).await;
+    owner.press("Open request").await;
+    assert_eq!(acme.rest.get(&format!("/requests/{}", first.id)).await["state"], "cancelled");
+}
+
+#[tokio::test]
+async fn cancelling_a_cancelled_request_says_so() {
+    let acme = acme().await;
+    let OpenedRequest { id, number, page } = request_under(&acme, one_approval()).await;
+    let owner = acme.owner().await;
+    owner.open(&page).await;
+    acme.rest.post(&format!("/requests/{id}/cancellation"), json!({})).await;
+    owner.find("#dialogs form button[type=submit]").click().await;
+    owner.main().assert_contains(&format!("#{number} is already cancelled."));
+}
+
+#[tokio::test]
+async fn decision_in_a_filtered_list_opens_no_request_outside_it() {
+    let acme = acme().await;
+    let BoundPolicy { policy, .. } = acme.protect_production(one_approval()).await;
+    acme.rest.post("/policy-bindings", json!({ "policy": policy, "environment": "api/staging" })).await;
+    let bo = acme.join("Bo").await;
+    let request = open_request(&acme.rest, deployment()).await;
+    open_request(&acme.rest, merged(deployment(), json!({ "target": { "environment": "api/staging" } }))).await;
+    bo.open("/approvals?environment=production").await;
+    bo.find(".row-title > a").click().await;
+    bo.press("Approve #").await;
+    assert_eq!(bo.url().path(), request.page);
+}
+
+#[tokio::test]
+async fn home_lists_no_superseded_request() {
+    let acme = acme().await;
+    request_under(&acme, one_approval()).await;
+    let bo = acme.join("Bo").await;
+    open_request(&acme.rest, deployment()).await;
+    bo.open("/").await;
+    assert_eq!(bo.card("Needs you").find(".row").count(), 1);
 }

@@ -1,6 +1,6 @@
 //! Loads one page of the board: the version in each environment, and the releases on their way there.
 
-use super::production_gaps::{ProductionGaps, count_gaps};
+use super::production_gaps::ProductionGaps;
 use super::releases::{Release, describe};
 use super::table::{TableQuery, matching_projects};
 use super::{actions_for_clusters, begin_read, cache};
@@ -108,7 +108,7 @@ pub async fn board(system: &System, caller: &Caller, query: &TableQuery) -> Resu
             cell.lines.push(release);
         }
     }
-    let gaps = ProductionGaps { environments: count_gaps(&all), clusters: count_gaps(&clusters) };
+    let gaps = ProductionGaps::count(&all, &clusters);
     Ok(Board { rows, projects: projects.len(), has_next_page: pages.next().is_some(), gaps })
 }
 

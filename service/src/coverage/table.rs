@@ -1,6 +1,6 @@
 //! Loads one page of the table of projects and environments.
 
-use super::production_gaps::{ProductionGaps, count_gaps};
+use super::production_gaps::ProductionGaps;
 use super::{actions_for_clusters, begin_read, cache, find_action, shown_actions, with_deployments};
 use crate::store::organization::unused_targets;
 use crate::{Caller, Error, System};
@@ -71,7 +71,7 @@ pub async fn table(system: &System, caller: &Caller, query: &TableQuery) -> Resu
     let target_ids =
         all.iter().chain(clusters.clone()).filter_map(|(_, item)| Some(item.target.resource?.id)).collect();
     let visible = Vec::from_iter(shown.iter().copied().chain(clusters.clone()).map(|(target, _)| *target));
-    let gaps = ProductionGaps { environments: count_gaps(&all), clusters: count_gaps(&for_clusters) };
+    let gaps = ProductionGaps::count(&all, &for_clusters);
     Ok(CoverageTable {
         action,
         page_projects: page.iter().map(|(project, _)| (*project).clone()).collect(),
@@ -118,17 +118,21 @@ impl<'a> Search<'a> {
         self.text.is_empty() || search_key(name).contains(&self.text)
     }
 
+    fn names(&self, project: &Project) -> bool {
+        [&project.slug, &project.name].into_iter().chain(&project.aliases).any(|name| self.is_in(name))
+    }
+
     fn finds(&self, target: &Target, item: &CoverageItem) -> bool {
         let project = || target.project.and_then(|id| self.facts.resources.project(id));
         self.query.project.is_none_or(|id| target.project == Some(id))
-            && (self.is_in(&item.target.name) || project().is_some_and(|project| self.is_in(&project.name)))
+            && (self.is_in(&item.target.name) || project().is_some_and(|project| self.names(project)))
             && self.query.team.is_none_or(|team| involves(team, target, item, self.facts))
     }
 
     fn finds_project(&self, project: &Project) -> bool {
         let has_team = |team| self.facts.roster.access(project.id.into()).own_teams().contains(&team);
         self.query.project.is_none_or(|id| project.id == id)
-            && (self.is_in(&project.slug) || self.is_in(&project.name))
+            && self.names(project)
             && self.query.team.is_none_or(has_team)
     }
 }

@@ -42,6 +42,8 @@ pub struct DueDelivery {
     webhook: WebhookId,
     /// Whether the webhook gets its deliveries one at a time, oldest first.
     in_order: bool,
+    /// Whether this is a test of a paused webhook.
+    skips_pause: bool,
 }
 
 /// A leased delivery.
@@ -59,6 +61,7 @@ pub struct OutgoingDelivery {
     pub secrets: Vec<WebhookSecret>,
     /// The attempts that count toward the retry limit: those since the last manual resend, this one included.
     counted_attempts: u32,
+    skips_pause: bool,
 }
 
 impl HttpMessage for OutgoingDelivery {
@@ -98,7 +101,8 @@ impl Outbox for Webhooks {
         let now = system.now();
         let until = now + LEASE_DURATION;
         let tx = system.store.write().await?;
-        let Some(webhook) = webhooks::find_unpaused(&tx, due.webhook, now, due.in_order).await? else {
+        let webhook = webhooks::find_to_send(&tx, due.webhook, due.in_order).await?;
+        let Some(webhook) = webhook.filter(|webhook| due.skips_pause || webhook.paused_until <= Some(now)) else {
             return Ok(Vec::new());
         };
         let Some(mut delivery) = deliveries::lease(&tx, due.id, now, until).await? else { return Ok(Vec::new()) };
@@ -120,13 +124,13 @@ impl Outbox for Webhooks {
             tx.commit().await?;
             return Ok(Vec::new());
         }
-        if due.in_order {
+        if due.in_order && !due.skips_pause {
             // Pause the webhook for the length of the lease, so that no process sends the next delivery first.
             webhooks::pause(&tx, webhook.id, Some(until)).await?;
         }
         let outgoing = prepare(&tx, system, delivery, webhook, &facts).await?;
         tx.commit().await?;
-        Ok(vec![outgoing])
+        Ok(vec![OutgoingDelivery { skips_pause: due.skips_pause, ..outgoing }])
     }
 
     async fn postpone(self, tx: &Tx, due: DueDelivery, now: Timestamp, until: Timestamp) -> Result<(), Error> {
@@ -154,16 +158,18 @@ impl Outbox for Webhooks {
             // Disabling the webhook records an event, and the organization must be locked before the webhook.
             organizations::lock(&tx, delivery.organization).await?;
         }
-        if in_order || pause.is_some() {
+        let sets_pause = in_order || pause.is_some() || delivery.skips_pause;
+        if sets_pause {
             let earlier = webhooks::lock_for_pause(&tx, delivery.webhook).await?;
-            if !in_order {
-                // If concurrent deliveries request pauses, the longest one wins.
+            // If concurrent deliveries request pauses, the longest one wins. Only a test's success ends a pause early.
+            let keeps_earlier = if delivery.skips_pause { view.error.is_some() } else { !in_order };
+            if keeps_earlier {
                 pause = pause.max(earlier);
             }
         }
         let is_current = deliveries::settle(&tx, delivery.id, delivery.number, next_step, now, &view).await?;
         // For an ordered webhook, this also ends the pause that the lease began.
-        if is_current && (in_order || pause.is_some()) {
+        if is_current && sets_pause {
             webhooks::pause(&tx, delivery.webhook, pause).await?;
         }
         if is_current && gives_up {
@@ -198,11 +204,14 @@ impl Outbox for Webhooks {
 async fn due_for_webhook(system: &System, id: WebhookId) -> Result<Vec<DueDelivery>, Error> {
     let now = system.now();
     let tx = system.store.read().await?;
-    let Some(webhook) = webhooks::find_unpaused(&tx, id, now, false).await? else { return Ok(Vec::new()) };
-    let in_order = webhook.format.is_ordered();
+    let Some(webhook) = webhooks::find_to_send(&tx, id, false).await? else { return Ok(Vec::new()) };
+    let (in_order, skips_pause) = (webhook.format.is_ordered(), webhook.paused_until > Some(now));
     let limit = if in_order { 1 } else { Webhooks::LIMITS.max_per_receiver as u64 };
-    let due = deliveries::due(&tx, id, in_order, now, limit).await?;
-    Ok(due.into_iter().map(|id| DueDelivery { id, webhook: webhook.id, in_order }).collect())
+    let due = match skips_pause {
+        true => Vec::from_iter(deliveries::new_test(&tx, id).await?),
+        false => deliveries::due(&tx, id, in_order, now, limit).await?,
+    };
+    Ok(due.into_iter().map(|id| DueDelivery { id, webhook: webhook.id, in_order, skips_pause }).collect())
 }
 
 /// A release is compared after its first events are queued, so only now is it known whether it has a danger.
@@ -268,6 +277,7 @@ async fn prepare(
         url: webhook.url,
         body,
         counted_attempts: delivery.attempts - delivery.attempts_before_retry,
+        skips_pause: false,
     })
 }
 

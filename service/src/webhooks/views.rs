@@ -40,6 +40,9 @@ pub(super) async fn webhook_views(
         disabled_because: webhook.disabled_because,
         created_at: webhook.created_at,
         previous_secret_until: webhook.secrets.previous_until(now),
+        // An ordered webhook also pauses while one delivery is under way, which isn't worth telling.
+        paused_until: (webhook.paused_until)
+            .filter(|until| *until > now && last.get(&webhook.id).is_some_and(|last| last.error.is_some())),
         last_delivery: last.remove(&webhook.id),
         waiting: waiting.get(&webhook.id).copied().unwrap_or_default(),
         dead: dead.get(&webhook.id).copied().unwrap_or_default(),
@@ -57,6 +60,7 @@ pub(super) async fn delivery_views(tx: &Tx, webhook: &Webhook, all: Vec<Delivery
     let mut last = deliveries::last_attempts(tx, all.iter().map(|delivery| delivery.id)).await?;
     let view = |delivery: Delivery| {
         let event = delivery.event.and_then(|id| events.get(&id));
+        let paused_until = webhook.paused_until.filter(|_| event.is_some() || delivery.attempts > 0);
         DeliveryView {
             id: delivery.id,
             webhook: Ref::new(webhook.id.0, &webhook.name),
@@ -70,7 +74,7 @@ pub(super) async fn delivery_views(tx: &Tx, webhook: &Webhook, all: Vec<Delivery
             state: delivery.state,
             attempts: delivery.attempts,
             created_at: delivery.created_at,
-            next_attempt_at: delivery.next_at.map(|at| webhook.paused_until.map_or(at, |until| at.max(until))),
+            next_attempt_at: delivery.next_at.map(|at| paused_until.map_or(at, |until| at.max(until))),
             delivered_at: delivery.delivered_at,
             last: last.remove(&delivery.id),
         }

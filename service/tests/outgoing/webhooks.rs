@@ -517,6 +517,26 @@ fn mentioned_team(delivery: &OutgoingDelivery) -> String {
 }
 
 #[tokio::test]
+async fn test_of_a_paused_webhook_goes_out_at_once_and_only_its_success_ends_the_pause() {
+    let (world, cast) = world_with_cast().await;
+    let id = create_webhook(&world, &cast, "Busy", &["team.*"]).await.webhook.id;
+    trigger_team_event(&world, &cast.di, "first").await;
+    let limited = attempt_with_status(&world.system, 429, Some("3600"));
+    Webhooks.settle(&world.system, &lease_deliveries(&world).await[0], &limited).await.unwrap();
+    trigger_team_event(&world, &cast.di, "second").await;
+    let until = world.system.now() + TimeDelta::hours(1);
+
+    for (status, paused_until) in [(500, Some(until)), (200, None)] {
+        let test = webhooks::test(&world.system, &cast.di, id).await.unwrap();
+        let leased = lease_deliveries(&world).await;
+        assert_eq!(Vec::from_iter(leased.iter().map(|delivery| delivery.id)), [test.id]);
+        record_response(&world, &leased[0], status).await;
+        assert_eq!(webhooks::show(&world.system, &cast.di, id).await.unwrap().paused_until, paused_until);
+    }
+    assert_eq!(lease_deliveries(&world).await.len(), 1);
+}
+
+#[tokio::test]
 async fn retry_after_pauses_all_deliveries_of_that_webhook() {
     let (world, cast) = world_with_cast().await;
     let busy = create_webhook(&world, &cast, "Busy", &["team.*"]).await.webhook;

@@ -42,8 +42,8 @@ impl EditorPreview {
 
     /// `summarized` must be for the draft of this form.
     pub fn for_form(form: PolicyForm, mut summarized: SummarizedDraft) -> Self {
-        if let Err(missing_place) = form.place() {
-            summarized.preview.problems.0.extend(missing_place.0);
+        if let Err(missing) = form.checked_place() {
+            summarized.preview.problems.0.extend(missing.0);
         }
         let mode = form.mode();
         Self::new(&form.into_body(), mode, summarized)

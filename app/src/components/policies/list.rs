@@ -151,7 +151,7 @@ fn describe_when(policy: &PolicyView) -> String {
     if limits_target || limits_time || !when.changes.is_empty() {
         parts.push(policy.conditions_description.clone());
     }
-    capital(&parts.join(" · "))
+    if parts.is_empty() { t!(policies.always).to_owned() } else { capital(&parts.join(" · ")) }
 }
 
 fn list_actions(keys: &[String]) -> String {

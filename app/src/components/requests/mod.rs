@@ -27,6 +27,7 @@ pub mod preview;
 pub mod preview_result;
 pub mod progress;
 pub mod reject;
+pub mod resubmit;
 pub mod review;
 pub mod row;
 pub mod run;

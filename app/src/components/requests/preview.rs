@@ -1,6 +1,7 @@
 //! The live preview in the new-request form, which shows whether the request would need approval.
 
 use governance::Action;
+use governance::organization::action::schema;
 use leptos::prelude::*;
 use words::view;
 
@@ -69,7 +70,24 @@ pub fn RequestPreviewFragment(
             view! { <ul class="grid gap-1 p-4 text-muted">{lines}</ul> }.into_any()
         }
     };
-    view! { {action_requirements(&action, is_target_valid)} {answer} }
+    let (media_type, text) = first_payload(&action);
+    view! {
+        {action_requirements(&action, is_target_valid)}
+        {answer}
+        <span hidden data-fills="payload.mediaType" data-value=media_type></span>
+        <span hidden data-fills="payload.text" data-value=text></span>
+    }
+}
+
+/// Returns the media type and the text that the payload of an action starts with: for one with a schema, JSON with the
+/// required fields.
+pub fn first_payload(key: &str) -> (&'static str, String) {
+    let known = actions::known();
+    let schema = key.parse().ok().and_then(|action| known.custom_for(action)?.payload_schema.as_deref());
+    match schema.and_then(|schema| serde_json::from_str(schema).ok()) {
+        Some(schema) => ("application/json", format!("{:#}", schema::blank(&schema))),
+        None => ("application/yaml", String::new()),
+    }
 }
 
 /// Lists the action's allowed targets unless the selected one is valid, and links to its payload schema if it has one.

@@ -1,12 +1,12 @@
 //! A one-line summary of a request's approval progress.
 
+use governance::support::list::join_with_conjunction;
 use governance::wire::requests::{PolicyProgress, RequestWithContext, Seats};
 use leptos::prelude::*;
 use std::collections::BTreeSet;
 use words::view;
 
 use super::hidden_chars::reveal_hidden;
-use super::seats::{open_seat_label, your_seat_label};
 use crate::kit::{Glyph, Icon, Progress, VisuallyHidden, non_empty};
 
 /// A request's progress across all of its policies. Every page words it alike: with seats, or else with a phrase such as
@@ -79,32 +79,30 @@ pub fn approval_counts(policy: &PolicyProgress) -> (u32, u32) {
     (given, policy.required.max(given.saturating_add(1)))
 }
 
-/// A progress bar with text, such as "1 of 2" and "You, for SRE. Also security".
+/// A progress bar with "1 of 2", and who is asked: "You, for SRE", or else "Waiting for SRE and security".
 #[component]
 pub fn ProgressLine(progress: ApprovalProgress) -> impl IntoView {
     let done = progress.done;
     let total = progress.total;
-    let yours = progress.seats.yours.as_ref().map(your_seat_label);
-    let missing = match &progress.seats.open {
-        Some(open) => {
-            let named = open.iter().filter(|seat| !seat.names.is_empty()).map(open_seat_label);
-            let others = non_empty(Vec::from_iter(named).join(" · "));
-            let text = match (yours, others) {
-                (Some(yours), Some(others)) => Some(t!(checks.you_and_others, yours, others)),
-                (yours, others) => yours.or(others),
-            };
-            text.map(
-                |text| view! { <span><VisuallyHidden>{t!(checks.waiting)}</VisuallyHidden> <bdi>{text}</bdi></span> },
-            )
-            .into_any()
+    let list = |names: BTreeSet<&String>| {
+        let names = Vec::from_iter(names.into_iter().map(|name| reveal_hidden(name).0));
+        non_empty(join_with_conjunction(&names, t!(checks.and)))
+    };
+    let asked = match (&progress.seats.yours, &progress.seats.open) {
+        (Some(yours), _) => {
+            let names = list(yours.names.iter().collect());
+            Some(names.map_or_else(|| t!(checks.you).to_owned(), |names| t!(checks.you_for, names)))
         }
-        None => progress.slot_list(Vec::new()),
+        (None, Some(open)) => {
+            list(open.iter().flat_map(|seat| &seat.names).collect()).map(|names| t!(checks.waiting_for, names))
+        }
+        (None, None) => list(progress.waiting.iter().collect()).map(|names| t!(checks.waiting_for, names)),
     };
     view! {
         <span class="row-progress">
             <Progress done total label=progress.describe_count() />
             <span aria-hidden="true">{t!(request.progress, done, total)}</span>
         </span>
-        {missing}
+        {asked.map(|text| view! { <bdi class="row-asked">{text}</bdi> })}
     }
 }

@@ -14,7 +14,7 @@ pub(crate) fn open_seat_label(seat: &Seat) -> String {
     if seat.names.is_empty() { t!(checks.any_approver).to_owned() } else { reveal_hidden(&seat.names.join(" + ")).0 }
 }
 
-pub(super) fn your_seat_label(seat: &Seat) -> String {
+fn your_seat_label(seat: &Seat) -> String {
     if seat.names.is_empty() { t!(checks.you).to_owned() } else { t!(checks.you_for, names = open_seat_label(seat)) }
 }
 

@@ -54,19 +54,6 @@ pub(super) fn grant_cards(
     let covered = action_choices();
     let resources = resource_fields(form, projects, clusters);
     view! {
-        <Card title=t!(break_glass_start.what_title) description=about_actions>
-            <ChoiceSearch label=t!(break_glass_start.search_actions) count=covered.len()>
-                <CheckboxGroup
-                    name="actions[]"
-                    legend=t!(break_glass_start.actions_label)
-                    choices=covered
-                    selected=form.values("actions", &[])
-                    layout=ChoiceLayout::Folded
-                    required=needs_action
-                    error=form.error("actions")
-                />
-            </ChoiceSearch>
-        </Card>
         <Card title=t!(break_glass_start.where_title)>
             <div class="form">
                 <RadioGroup
@@ -79,6 +66,19 @@ pub(super) fn grant_cards(
                 />
                 <div class="form start-resources">{resources}</div>
             </div>
+        </Card>
+        <Card title=t!(break_glass_start.what_title) description=about_actions>
+            <ChoiceSearch label=t!(break_glass_start.search_actions) count=covered.len()>
+                <CheckboxGroup
+                    name="actions[]"
+                    legend=t!(break_glass_start.actions_label)
+                    choices=covered
+                    selected=form.values("actions", &[])
+                    layout=ChoiceLayout::Folded
+                    required=needs_action
+                    error=form.error("actions")
+                />
+            </ChoiceSearch>
         </Card>
     }
     .into_any()

@@ -18,7 +18,7 @@ use crate::components::break_glass::{StartRefusalNotice, describe_initiators};
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::form::{self, FormHandle, IdempotencyKeyInput};
 use crate::kit::{
-    Button, Card, Checkbox, CheckboxGroup, Choice, ChoiceLayout, Crumb, ErrorSummary, Field, Form, Glyph, Icon,
+    Button, Card, Checkbox, CheckboxGroup, Choice, Crumb, Disclosure, ErrorSummary, Field, Form, Glyph, Icon,
     LinkButton, Notice, PageHeader, Select, Size, TextArea, Tone, Variant,
 };
 use crate::moment::Moment;
@@ -81,7 +81,7 @@ fn render_page(content: StartPageContent) -> impl IntoView {
     };
     view! {
         <Title text=t!(break_glass_start.title) />
-        <div class="page page-narrow">
+        <div class="page">
             <PageHeader
                 title=t!(break_glass_start.title)
                 breadcrumb=vec![Crumb::new(t!(break_glass.title), "/break-glass")]
@@ -130,18 +130,14 @@ fn StartForm(
     let form = FormHandle::new(form::state_for::<StartSession>());
     let needs_approval = !policies.is_empty();
     let notices = start_notices(&policies, reviewable);
-    let tokens_card = (!tokens.is_empty()).then(|| {
+    let tokens_field = (!tokens.is_empty()).then(|| {
+        let (selected, error) = (form.values("tokens", &[]), form.error("tokens"));
+        let open = !selected.is_empty() || error.is_some();
+        let choices = tokens.iter().map(|token| Choice::new(token.id.to_string(), token.name.clone())).collect();
         view! {
-            <Card title=t!(break_glass_start.tokens_title) description=t!(break_glass_start.tokens_text)>
-                <CheckboxGroup
-                    name="tokens[]"
-                    legend=t!(break_glass_start.tokens_label)
-                    choices=tokens.iter().map(|token| Choice::new(token.id.to_string(), token.name.clone())).collect()
-                    selected=form.values("tokens", &[])
-                    layout=ChoiceLayout::Columns
-                    error=form.error("tokens")
-                />
-            </Card>
+            <Disclosure summary=t!(break_glass_start.tokens_label) open>
+                <CheckboxGroup name="tokens[]" legend=t!(break_glass_start.tokens_label) hint=t!(break_glass_start.tokens_text) choices selected error />
+            </Disclosure>
         }
     });
     let submit = if needs_approval { t!(break_glass_start.submit_for_approval) } else { t!(break_glass_start.submit) };
@@ -150,18 +146,20 @@ fn StartForm(
         <Form action={form::action::<StartSession>()} id="start-session">
             <ErrorSummary errors=form.problems(LABELS) />
             <IdempotencyKeyInput />
-            <Card title=t!(break_glass_start.why_title) description=t!(break_glass_start.why_text)>
-                <Field name="reason" label=t!(break_glass_start.reason_label) required=true error=form.error("reason")>
-                    <TextArea rows=3 value=form.value("reason", "") />
-                </Field>
-            </Card>
-            {grant_cards(form, &targets, t!(break_glass_start.what_text), true)}
-            <Card title=t!(break_glass_start.duration_title) description=t!(break_glass_start.duration_text)>
-                <Field name="minutes" label=t!(break_glass_start.duration_label) required=true error=form.error("minutes")>
-                    <Select choices=duration_choices(&limits) selected=form.value("minutes", &limits.shortest_minutes.to_string()) />
-                </Field>
-            </Card>
-            {tokens_card}
+            <div class="start-choices">
+                <Card>
+                    <div class="form">
+                        <Field name="reason" label=t!(break_glass_start.reason_label) hint=t!(break_glass_start.why_text) required=true error=form.error("reason")>
+                            <TextArea rows=2 value=form.value("reason", "") />
+                        </Field>
+                        <Field name="minutes" label=t!(break_glass_start.duration_label) hint=t!(break_glass_start.duration_text) required=true error=form.error("minutes")>
+                            <Select choices=duration_choices(&limits) selected=form.value("minutes", &limits.shortest_minutes.to_string()) />
+                        </Field>
+                        {tokens_field}
+                    </div>
+                </Card>
+                {grant_cards(form, &targets, t!(break_glass_start.what_text), true)}
+            </div>
             <Card class="start-understand" title=t!(break_glass_start.expect_title)>
                 <div class="form">
                     <ul class="list-disc ps-5">

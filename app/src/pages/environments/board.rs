@@ -65,6 +65,8 @@ pub(crate) fn board_table(rows: &[BoardRow], names_projects: bool, moment: Momen
         let column = |(index, title): (usize, &String)| {
             let next = columns[index + 1..].iter().find(|cells| !cells.is_empty());
             let next = next.map_or(&[][..], Vec::as_slice);
+            // Environments that share a cell all need their names.
+            let title = if columns[index].len() == 1 { title.as_str() } else { "" };
             let cells = columns[index].iter().map(|cell| render_cell(cell, title, next, row.hides_requests, moment));
             view! { <td role="cell">{cells.collect_view()}</td> }
         };

@@ -95,6 +95,9 @@ impl Frame {
     }
 
     pub fn empty_state(&self) -> AnyView {
+        if self.query.page > 0 {
+            return view! { <EmptyState icon=Glyph::Search title=t!(coverage.past_last_page) /> }.into_any();
+        }
         if self.is_searching() {
             return view! { <EmptyState icon=Glyph::Search title=t!(coverage.no_match) /> }.into_any();
         }
@@ -123,7 +126,11 @@ impl Frame {
 /// Says what can be changed in production without approval. The home page says the same.
 pub(crate) fn gaps_title(gaps: &ProductionGaps) -> String {
     match (gaps.environments, gaps.clusters) {
-        (count, 0) => t!(coverage.home_gaps, count),
+        (count, 0) => match gaps.action {
+            Some(Action::ReleaseDeploy) => t!(coverage.home_gaps, count),
+            Some(action) => t!(coverage.gaps, count, action = actions::name(action)),
+            None => t!(coverage.home_mixed_gaps, count),
+        },
         (0, count) => t!(coverage.home_cluster_gaps, count),
         _ => t!(coverage.home_all_gaps, total = gaps.total()),
     }

@@ -138,9 +138,10 @@ fn project_rows(projects: &[Project], items: &[CoverageItem], context: CellConte
     let row = |project: &Project| {
         let own = Vec::from_iter(placed.iter().filter(|(item, _)| item.target.project.as_ref() == Some(&project.slug)));
         let column = |(index, title): (usize, &String)| {
-            let cells = own.iter().filter(|(_, column)| *column == index).map(|(item, _)| {
+            let items = Vec::from_iter(own.iter().filter(|(_, column)| *column == index));
+            let cells = items.iter().map(|(item, _)| {
                 let name = item.target.name.split_once(" / ").map_or(environment_name(item), |(_, name)| name);
-                cell(item, name, name.eq_ignore_ascii_case(title), context)
+                cell(item, name, items.len() == 1 && name.eq_ignore_ascii_case(title), context)
             });
             view! { <td role="cell">{cells.collect_view()}</td> }
         };

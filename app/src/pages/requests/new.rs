@@ -13,7 +13,7 @@ use words::view;
 use super::fields::{self, RequestFormValues};
 use super::options::options_section;
 use crate::components::break_glass::SessionAction;
-use crate::components::requests::preview::LiveRequestPreview;
+use crate::components::requests::preview::{LiveRequestPreview, first_payload};
 use crate::form::{self, FormState, IdempotencyKeyInput};
 use crate::kit::{
     Button, Card, Choice, Crumb, Disclosure, ErrorSummary, Field, Form, FormFooter, FormRow, Glyph, LinkButton, Notice,
@@ -289,14 +289,18 @@ fn action_and_target_card(
 fn payload_card(fields: RequestFormValues, form: FormState) -> impl IntoView {
     let types = ["application/yaml", "application/json", "text/plain", "text/x-diff"];
     let offered = types.map(|kind| view! { <option value=kind></option> }).into_iter().collect_view();
-    let media_type = if fields.media_type.is_empty() { types[0].to_owned() } else { fields.media_type.clone() };
+    let (media_type, text) = match first_payload(&fields.action) {
+        (media_type, text) if fields.text.is_empty() && !text.is_empty() => (media_type.to_owned(), text),
+        (media_type, _) if fields.media_type.is_empty() => (media_type.to_owned(), fields.text),
+        _ => (fields.media_type, fields.text),
+    };
     let error = form.error("payload.text").or_else(|| form.error("payload"));
     let with_before = !fields.before.is_empty() || form.error("payload.before").is_some();
     view! {
         <Card title=t!(new_request.payload_title) description=t!(new_request.payload_description)>
             <div class="form">
                 <Field name="payload.text" label=t!(new_request.payload_label) error hint=t!(new_request.payload_hint)>
-                    <TextArea rows=8 mono=true class="min-h-44" value=fields.text />
+                    <TextArea rows=8 mono=true class="min-h-44" value=text />
                 </Field>
                 <Field name="payload.mediaType" label=t!(new_request.media_type_label) error=form.error("payload.mediaType")>
                     <TextInput value=media_type mono=true attr:list="media-types" />

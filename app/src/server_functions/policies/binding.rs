@@ -42,6 +42,16 @@ pub fn place_body(place: Place) -> PlaceBody {
 }
 
 impl PolicyForm {
+    /// Like [`Self::place`], and also fails if "Chosen actions" has none, which would stand for all actions.
+    pub fn checked_place(&self) -> Result<Option<Place>, FieldErrors> {
+        let place = self.place();
+        let mut errors = place.clone().err().unwrap_or_default();
+        if self.protects == super::protected::CUSTOM_SELECTION && self.actions.is_empty() {
+            errors.add("actions", t!(editor.actions_missing));
+        }
+        errors.or(place.unwrap_or_default())
+    }
+
     /// Returns where to bind the policy, or `None` to add no binding. Fails if the choice is missing.
     pub fn place(&self) -> Result<Option<Place>, FieldErrors> {
         // Validating the policy reports a wrong scope.

@@ -31,11 +31,15 @@ pub async fn compare_with_current(
     draft: governance::wire::editor::Draft,
 ) -> Result<ComparisonView, AppError> {
     use crate::session::{caller, system};
-    use governance::authoring::analysis::Change;
+    use governance::authoring::analysis::{Change, PolicyFlaw};
 
     let (system, caller) = (system()?, caller().await?);
     Ok(match id {
-        Some(id) => service::policies::compare_draft(&system, &caller, id, &draft.body).await?,
+        Some(id) => {
+            let mut compared = service::policies::compare_draft(&system, &caller, id, &draft.body).await?;
+            compared.findings.retain(|finding| finding.code != PolicyFlaw::Unbound || draft.place.is_none());
+            compared
+        }
         None => ComparisonView {
             from: 0,
             to: None,

@@ -29,7 +29,7 @@ pub async fn create_policy(
     use service::policies::{ChangeReason, NewPolicy, create_bound};
 
     // `check_form` names the other wrong fields, too.
-    let Ok(place) = policy.place() else { return check_form(policy).await };
+    let Ok(place) = policy.checked_place() else { return check_form(policy).await };
     let new = NewPolicy {
         new_teams: policy.new_team_names(),
         place: place.map(place_body),

@@ -3,6 +3,7 @@
 use governance::Scope;
 use governance::organization::labels::parse_multi_valued;
 use governance::organization::people;
+use governance::policy::conditions::Weekday;
 use governance::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};
 use governance::policy::labels::LabelValues;
 use governance::policy::reminders::RemindersBody;
@@ -171,7 +172,7 @@ impl PolicyForm {
     fn with_office_hours(self) -> Self {
         Self {
             outside_office_hours: String::new(),
-            weekdays: vec!["sat".to_owned(), "sun".to_owned()],
+            weekdays: vec![Weekday::Saturday.word().to_owned(), Weekday::Sunday.word().to_owned()],
             start_hour: "18".to_owned(),
             end_hour: "9".to_owned(),
             time_match: "any".to_owned(),

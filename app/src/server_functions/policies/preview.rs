@@ -21,7 +21,7 @@ pub async fn preview_policy(#[server(flatten)] policy: PolicyForm) -> Result<(),
 pub(super) async fn check_form(policy: PolicyForm) -> Result<(), AppError> {
     use crate::session::{caller, system};
 
-    let mut errors = policy.place().err().unwrap_or_default();
+    let mut errors = policy.checked_place().err().unwrap_or_default();
     match service::policies::check(&system()?, &caller().await?, &policy.into_body_without_new_teams()).await {
         Ok(()) => {}
         Err(service::Error::Invalid(others)) => errors.0.extend(others.0),

@@ -12,8 +12,7 @@ pub struct ProtectedActions {
 
 impl ProtectedActions {
     /// Parses `only:` or `except:` followed by comma-separated action keys. Any other value selects the `checked`
-    /// actions. If none is checked, covers every action except changing policies and starting break-glass, so that no
-    /// one is locked out.
+    /// actions.
     pub fn parse(value: &str, checked: Vec<String>) -> Self {
         let keys = |text: &str| text.split(',').filter(|key| !key.is_empty()).map(str::to_owned).collect();
         match value.split_once(':') {

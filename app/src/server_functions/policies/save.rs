@@ -23,7 +23,7 @@ pub async fn save_policy(
     #[server(flatten)] policy: PolicyForm,
 ) -> Result<(), AppError> {
     let confirm = crate::components::policies::locked_out::confirmed_digest(confirmed, &understood);
-    let new_binding = policy.place().map_err(service::Error::from)?.map(place_body);
+    let new_binding = policy.checked_place().map_err(service::Error::from)?.map(place_body);
     let body = VersionBody { base_version: None, policy: policy.into_body(), reason, confirm };
     let saved = service::policies::save(&system()?, &caller().await?, id, &body, new_binding.as_ref()).await?;
     finish_save(&saved, &format!("/approval-policies/{id}")).await

@@ -11,7 +11,15 @@ pub async fn cancel_request(request: RequestId, #[server(default)] comment: Stri
     use crate::form;
     use crate::session::{caller, system};
 
-    let cancelled = service::requests::cancel(&system()?, &caller().await?, request, &comment).await?;
+    let (system, caller) = (system()?, caller().await?);
+    let cancelled = match service::requests::cancel(&system, &caller, request, &comment).await.map_err(AppError::from) {
+        // The brief answers "not found" for a cancelled request, too.
+        Err(missing) if missing.status == 404 => {
+            let number = service::requests::show(&system, &caller, request).await?.number;
+            return Err(AppError::new(409, t!(request.already_cancelled, number)));
+        }
+        cancelled => cancelled?,
+    };
     form::redirect_with_notice(&super::request_url(request), &t!(request.cancelled, number = cancelled.number));
     Ok(())
 }

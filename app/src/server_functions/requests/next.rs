@@ -11,14 +11,20 @@ use crate::page;
 /// The number of requests among which one is searched that no newer request replaces.
 const MAX_SEARCHED: u64 = 20;
 
-/// Returns request `number` if it needs the viewer's review, or else the first request that does. Errors give `None`,
-/// because the review is already recorded.
-pub(super) async fn next_to_review(system: &System, caller: &Caller, number: Option<u64>) -> Option<RequestId> {
+/// Returns request `number` if it needs the viewer's review. Or else returns the first request that does, unless the
+/// `list` has filters. Errors give `None`, because the review is already recorded.
+pub(super) async fn next_to_review(
+    system: &System,
+    caller: &Caller,
+    number: Option<u64>,
+    list: &str,
+) -> Option<RequestId> {
     let next = if number.is_some() { first_needing_review(system, caller, number).await } else { None };
-    match next {
-        Some(next) => Some(next),
-        None => first_needing_review(system, caller, None).await,
-    }
+    if next.is_some() || has_filters(list) { next } else { first_needing_review(system, caller, None).await }
+}
+
+fn has_filters(list: &str) -> bool {
+    form_urlencoded::parse(list.as_bytes()).any(|(name, _)| !["view", "order", "after"].contains(&&*name))
 }
 
 async fn first_needing_review(system: &System, caller: &Caller, number: Option<u64>) -> Option<RequestId> {

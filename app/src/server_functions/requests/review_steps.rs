@@ -69,7 +69,7 @@ pub(super) async fn redirect_after_review(
     list: &str,
 ) {
     let notice = describe_result(reviewed, verdict, caller);
-    let next = if list.is_empty() { None } else { next_to_review(system, caller, next).await };
+    let next = if list.is_empty() { None } else { next_to_review(system, caller, next, list).await };
     match next {
         Some(next) => {
             form::redirect_with_linked_notice(&request_url_with_list(next, list), &notice, request_url(reviewed.id));

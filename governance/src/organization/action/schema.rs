@@ -118,6 +118,21 @@ fn is_ignored_by_draft(draft: usize, schema: &Map<String, Value>, keyword: &str)
         || draft > 0 && checks && schema.contains_key("$ref")
 }
 
+/// Returns a value to fill in, with the schema's required fields.
+pub fn blank(schema: &Value) -> Value {
+    if let Some(required) = schema["required"].as_array() {
+        let field = |name: &str| (name.to_owned(), blank(&schema["properties"][name]));
+        return Value::Object(required.iter().filter_map(Value::as_str).map(field).collect());
+    }
+    // A number or a boolean would pass unread, so it starts as `null`.
+    match schema["type"].as_str() {
+        Some("object") => Value::Object(Map::new()),
+        Some("array") => Value::Array(Vec::new()),
+        Some("string") => Value::from(""),
+        _ => Value::Null,
+    }
+}
+
 /// Whether references make more than [`MAX_APPLICATIONS`] subschemas apply to one value, or form an overlong chain.
 /// Recursion into parts of the value doesn't count, because the payload's depth limits it.
 pub fn multiplies_work(root: &Value) -> bool {

@@ -83,6 +83,10 @@ impl Resources {
     pub fn environment_lookup_error(&self, project: Option<ProjectId>, text: &str) -> String {
         let named = self.environments_named(project, text).into_iter();
         let named = named.map(|environment| (environment.name.as_str(), environment.id.to_string())).collect();
+        // A form sends the ID, which means nothing to its user.
+        if text.trim().parse().is_ok_and(|id| self.environment(id).is_some()) {
+            return t!(resources.environment_of_other_project).to_owned();
+        }
         let not_found = match project {
             Some(_) => t!(resources.environment_not_in_project, text),
             None => t!(resources.environment_not_found, text),

@@ -81,6 +81,9 @@ impl<'a> Additions<'a> {
         let name = input::name(errors, "team", text);
         let found = self.teams.entry(names::key(&name)).or_default();
         if found.is_empty() {
+            if name.contains([',', ';']) {
+                errors.add("team", t!(project_lists.several_teams, name));
+            }
             let team = Team { id: self.system.new_id(), name };
             found.push(Ref::new(team.id.0, &team.name));
             self.new_teams.push(team);

@@ -11,6 +11,7 @@ use governance::Permission;
 use governance::wire::policies::ChangeOutcome;
 use governance::wire::project_lists::{ProjectImport, ProjectListBody};
 use plan::Plan;
+pub use reader::split_environments;
 
 /// The field of every error.
 const FIELD: &str = "list";

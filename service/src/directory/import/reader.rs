@@ -61,7 +61,12 @@ struct Record {
 
 impl Record {
     fn columns(&self) -> impl Iterator<Item = (Column, usize)> {
-        self.cells.iter().enumerate().filter_map(|(index, cell)| Some((Column::from_heading(cell)?, index)))
+        // Beside a column of projects, one of services is something else.
+        let has_project = self.cells.iter().any(|cell| Column::from_heading(cell) == Some(Column::Project));
+        let column = move |cell: &str| {
+            Column::from_heading(cell).or((!has_project && cell.eq_ignore_ascii_case("service")).then_some(Column::Project))
+        };
+        self.cells.iter().enumerate().filter_map(move |(index, cell)| Some((column(cell)?, index)))
     }
 }
 
@@ -119,7 +124,8 @@ pub(super) fn read(text: &str) -> Result<ProjectList, String> {
     if rows.is_empty() {
         return Err(t!(project_lists.no_rows).to_owned());
     }
-    let ignored = header.cells.into_iter().filter(|cell| !cell.is_empty() && Column::from_heading(cell).is_none());
+    let unread = header.cells.into_iter().enumerate().filter(|(index, _)| !columns.values().any(|read| read == index));
+    let ignored = unread.map(|(_, cell)| cell).filter(|cell| !cell.is_empty());
     Ok(ProjectList { rows: merge(rows)?, ignored_columns: ignored.collect() })
 }
 
@@ -174,9 +180,10 @@ fn clean_cell(cell: &str) -> String {
 
 /// Spaces separate only usual names: `prod-eu staging` is two environments. Returns `None` for `Prod EU`, which can be
 /// one or two.
-fn split_environments(cell: &str) -> Option<Vec<String>> {
+pub fn split_environments(cell: &str) -> Option<Vec<String>> {
     const MARKS: &[char] = &[',', ';', '|', '\n', '\t'];
     const USUAL: [&str; 10] = ["prod", "prd", "live", "stag", "stg", "dev", "test", "qa", "uat", "sandbox"];
+    let cell = &cell.replace(" and ", ", ").replace(" & ", ", ");
     let usual = cell.to_lowercase().split(' ').filter(|word| USUAL.iter().any(|part| word.contains(part))).count();
     if !cell.contains(MARKS) && cell.contains(' ') && usual < 2 {
         return None;
@@ -222,6 +229,7 @@ mod tests {
     fn name_with_a_space_needs_a_separator() {
         assert_eq!(split_environments("Prod EU"), None);
         assert_eq!(split_environments("Prod EU;").unwrap(), ["Prod EU"]);
+        assert_eq!(split_environments("dev and prod").unwrap(), ["dev", "prod"]);
     }
 
     #[test]
@@ -235,6 +243,7 @@ mod tests {
             ("Project\n\n\tproject\tteam\tserviceAccount\tenvironments\n\n\t api \tBüro\tci\t\"prod\ndev\"", 5),
             ("```csv\nproject,team,environments,service account\napi,Bü\0ro,prod;dev,ci\n```", 3),
             ("sep=|\rproject|name|team|environments|service account\r# ours\rapi|-|Büro|prod dev|ci", 4),
+            ("Service,team,environments,service account\napi,Büro,prod and dev,ci", 2),
             ("project, team, environments, service account\napi, Büro, \"prod, dev\", ci", 2),
             ("project,team,environment,service account\napi,Büro,prod\nAPI,,dev,ci", 2),
         ] {

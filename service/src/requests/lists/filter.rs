@@ -182,7 +182,7 @@ impl RequestQuery {
             });
         }
         if let Some(text) = self.text.as_ref().filter(|text| !text.trim().is_empty()) {
-            criteria.text = Some(text_criteria(text, roster, resources.actions())?);
+            criteria.text = Some(text_criteria(text, roster, resources)?);
         }
         Some(criteria)
     }
@@ -205,7 +205,7 @@ const MAX_SEARCH_CHARS: usize = 1_000;
 
 /// Builds the criteria for a text search, including the matching actions and requesters. Returns `None` if the text
 /// can't match anything.
-fn text_criteria(text: &str, roster: &Roster, actions: &Actions) -> Option<TextQuery> {
+fn text_criteria(text: &str, roster: &Roster, resources: &Resources) -> Option<TextQuery> {
     // Stored text never contains NUL, and PostgreSQL rejects it as a parameter.
     let part = text.trim();
     if part.contains('\0') || part.chars().count() > MAX_SEARCH_CHARS {
@@ -218,9 +218,17 @@ fn text_criteria(text: &str, roster: &Roster, actions: &Actions) -> Option<TextQ
         |names: &str| Some(names::search_key(names)).filter(|key| words.iter().any(|word| key.contains(word)));
     let people = roster.members().map(|member| (member.id, member.name.as_str()));
     let accounts = roster.service_accounts().map(|account| (account.id, account.name.as_str()));
-    let actions = actions.with_archived().filter_map(|definition| {
+    let actions = resources.actions().with_archived().filter_map(|definition| {
         Some((definition.action, matching(&format!("{} {} {}", definition.action, definition.name, definition.verb))?))
     });
     let requesters = people.chain(accounts).filter_map(|(id, name)| Some((id, matching(name)?)));
-    Some(TextQuery { actions: actions.collect(), requesters: requesters.collect(), ..text })
+    let projects = resources.projects().filter(|project| !project.aliases.is_empty()).filter_map(|project| {
+        Some((project.id, matching(&Vec::from_iter(resources.names(governance::Place::Project(project.id))).join(" "))?))
+    });
+    Some(TextQuery {
+        actions: actions.collect(),
+        requesters: requesters.collect(),
+        projects: projects.collect(),
+        ..text
+    })
 }

@@ -155,6 +155,7 @@ async fn build_page(
     let mut changes = RowChanges::load(&tx, caller, &found, extras, &facts, now).await?;
     let rows = if extras == Extras::ForRows { found.as_slice() } else { &[] };
     let mut policy_changes = policy_changes::summarize(&tx, caller.organization, rows, &facts, now).await?;
+    let mut outdated = requests::superseding::find_outdating_runs(&tx, caller.organization, rows, now).await?;
     drop(tx);
     let (viewer, base_url) = (caller.viewer(), system.base_url().to_owned());
     let roster = facts.roster.clone();
@@ -168,6 +169,7 @@ async fn build_page(
                 view.payload.summary = changes.summaries.remove(&request.id);
                 view.verb = request.verb(view.payload.summary.as_ref());
                 context.policy_change = policy_changes.remove(&request.id);
+                context.overtaken_by = context.overtaken_by.or(outdated.remove(&request.id));
                 context.progress = progress(request, &view, viewer.member, &facts);
             }
             RequestWithContext { view, context }

@@ -1,7 +1,7 @@
 //! Opens a valid request inside a transaction. Every way to open one ends here.
 
 use super::proposed_changes;
-use super::superseding::Arrival;
+use super::superseding::{Arrival, cancel_resubmitted};
 use super::trigger::RequesterAttribution;
 use crate::requests::running::execute;
 use crate::store::Tx;
@@ -117,7 +117,11 @@ impl NewRequest {
         }
 
         // A payload says nothing about an action that Countersign runs itself.
-        let summary = if self.action.executor() == Executor::Countersign { None } else { self.summary.take() };
+        let mut summary = if self.action.executor() == Executor::Countersign { None } else { self.summary.take() };
+        // The schema says what to send, so advice to send something else can't be followed.
+        if facts.resources.actions().custom_for(self.action).is_some_and(|custom| custom.payload_schema.is_some()) {
+            summary.iter_mut().for_each(ChangeSummary::remove_advice);
+        }
         input.assessment = summary.as_ref().map(|summary| summary.assessment().ruling_out(self.ruled_out));
         input.verified_run = self.verified_run(input.digest, summary.as_ref());
         Ok((Request::open(input, facts, now)?, summary))
@@ -173,6 +177,7 @@ pub(crate) async fn open_in_transaction(
     if let Some(job) = new.job.as_ref().filter(|job| job.id.is_some()) {
         prepare_rerun(tx, &stored, job, &facts.roster, system.now()).await?;
     }
+    cancel_resubmitted(tx, &stored, &facts, system.now()).await?;
     let stored = arrival.record(tx, stored, &facts, system.now()).await?;
 
     let current = RequestWithFacts::new(tx, stored, facts, system.now()).await?;

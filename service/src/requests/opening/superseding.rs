@@ -107,6 +107,21 @@ pub(crate) async fn supersede(tx: &Tx, newer: &LoadedRequest, facts: &Facts, now
     Ok(())
 }
 
+/// Cancels the pending request that its requester has resubmitted in person, so that no one approves the faulty one.
+pub(super) async fn cancel_resubmitted(
+    tx: &Tx,
+    newer: &LoadedRequest,
+    facts: &Facts,
+    now: Timestamp,
+) -> Result<(), Error> {
+    let Some((id, _)) = newer.request.resubmission_of.filter(|_| newer.request.token.is_none()) else { return Ok(()) };
+    let older = requests::load_for_update(tx, Reader::system(newer.organization), id, now).await?;
+    if let Some(outcome) = older.request.clone().cancel_as_resubmitted(&newer.request, now) {
+        requests::record(tx, &older, &outcome, facts).await?;
+    }
+    Ok(())
+}
+
 /// Changes only a pending request.
 async fn record_superseded(
     tx: &Tx,

@@ -141,11 +141,10 @@ pub async fn lock(tx: &Tx, organization: OrganizationId, id: WebhookId) -> Resul
     from_row(tx, query.lock_exclusive().one(&**tx).await?.ok_or(Error::NotFound(t!(errors.webhook)))?)
 }
 
-/// Finds a webhook to send to, in any organization. Returns `None` if it's paused or deleted. With `exclusive`, locks
+/// Finds a webhook to send to, in any organization. Returns `None` if it's deleted. With `exclusive`, locks
 /// the webhook, so that one process sends and the others skip it.
-pub async fn find_unpaused(tx: &Tx, id: WebhookId, now: Timestamp, exclusive: bool) -> Result<Option<Webhook>, Error> {
-    let not_paused = Condition::any().add(C::PausedUntil.is_null()).add(C::PausedUntil.lte(now));
-    let mut query = webhooks::Entity::find_by_id(id.0).filter(not_paused);
+pub async fn find_to_send(tx: &Tx, id: WebhookId, exclusive: bool) -> Result<Option<Webhook>, Error> {
+    let mut query = webhooks::Entity::find_by_id(id.0);
     if exclusive {
         query = query.lock_with_behavior(LockType::NoKeyUpdate, LockBehavior::SkipLocked);
     }

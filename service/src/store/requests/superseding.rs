@@ -17,6 +17,7 @@ use sea_orm::{
     ColumnTrait, Condition, ConnectionTrait, EntityTrait, ExprTrait, QueryFilter, QueryOrder, QueryResult, QuerySelect,
     QueryTrait, Select,
 };
+use std::collections::BTreeMap;
 use uuid::Uuid;
 
 /// Loads the pending requests that `new` supersedes: all of them in order of number if they are to be cancelled, or
@@ -169,7 +170,7 @@ pub(crate) async fn find_newer_run(
     Ok(last.map(|(_, number, id)| (id, number)))
 }
 
-/// Returns the newest pending request that supersedes an approved one, unless a request already holds that.
+/// Returns the newest open request that supersedes an approved one, unless a request already holds that.
 pub(crate) async fn find_newer_pending(
     tx: &Tx,
     loaded: &LoadedRequest,
@@ -187,13 +188,47 @@ pub(crate) async fn find_newer_pending(
         .from(requests::Entity)
         .from_as(requests::Entity, RIVAL)
         .and_where(C::Id.eq(request.id.0))
-        .and_where(Expr::cust("rival.state || '' = 'pending'"))
+        .and_where(Expr::cust("rival.state || '' IN ('pending', 'approved')"))
         .and_where(rival_supersedes(Expr::value(now)))
         .order_by((RIVAL, C::Number), Order::Desc)
         .limit(1);
     let Some(row) = tx.query_all(&query).await?.pop() else { return Ok(None) };
     let number: i64 = row.try_get_by("number")?;
     Ok(Some(RequestRef { id: RequestId(row.try_get_by("id")?), number: number.unsigned_abs() }))
+}
+
+/// Returns the run that has made each of these approvals outdated, if there is one.
+pub(crate) async fn find_outdating_runs(
+    tx: &Tx,
+    organization: OrganizationId,
+    listed: &[Request],
+    now: Timestamp,
+) -> Result<BTreeMap<RequestId, RequestRef>, Error> {
+    use requests::Column as C;
+    let approved = listed.iter().filter(|request| request.state_at(now) == StateName::Approved);
+    let ids = Vec::from_iter(approved.map(|request| request.id.0));
+    let mut outdated = BTreeMap::new();
+    if ids.is_empty() {
+        return Ok(outdated);
+    }
+
+    // Few approvals have a newer run, so one statement rules out the others.
+    let mut query = Query::select();
+    query
+        .distinct()
+        .column((requests::Entity, C::Id))
+        .from(requests::Entity)
+        .from_as(requests::Entity, RIVAL)
+        .and_where(C::Id.is_in(ids))
+        .and_where(Expr::cust("rival.state || '' IN ('executing', 'succeeded', 'failed')"))
+        .and_where(rival_supersedes(Expr::value(now)));
+    for row in tx.query_all(&query).await? {
+        let id = RequestId(row.try_get_by("id")?);
+        let request = read_loaded(tx, Reader::system(organization), id, now).await?.request;
+        let newer = request.ran_since.filter(|_| request.out_of_date_by().is_some());
+        outdated.extend(newer.map(|(newer, number)| (id, RequestRef { id: newer, number })));
+    }
+    Ok(outdated)
 }
 
 /// Returns the request that supersedes an open release, if the two only lack legs to stay apart.

@@ -23,14 +23,13 @@ pub(super) fn approvers_step(state: &EditorState) -> AnyView {
 fn who_fields(EditorState { form, stored, options, .. }: &EditorState) -> AnyView {
     let form = *form;
     let selected = form.value("approvers", if stored.approvers.is_some() { "named" } else { "open" });
-    let choices =
-        vec![Choice::new("open", t!(editor.approvers_open)), Choice::new("named", t!(editor.approvers_named))];
-    let hint = if options.has_restrictions { t!(editor.restricted_hint) } else { "" };
+    let open = if options.has_restrictions { t!(editor.approvers_team_or_open) } else { t!(editor.approvers_open) };
+    let choices = vec![Choice::new("open", open), Choice::new("named", t!(editor.approvers_named))];
     let named = stored.approvers.clone().unwrap_or_default();
     let options = options.clone();
     view! {
         <div class="policy-approvers">
-            <RadioGroup name="approvers" legend=t!(editor.approvers_label) layout=ChoiceLayout::Inline choices selected hint error=form.error("approvers") />
+            <RadioGroup name="approvers" legend=t!(editor.approvers_label) layout=ChoiceLayout::Inline choices selected error=form.error("approvers") />
             <div class="form policy-named-approvers">
                 <p class="field-hint">{t!(editor.approvers_named_hint)}</p>
                 <RosterField form name="approvers.teams" legend=t!(editor.approving_teams_label) kind=PickerKind::Teams available=options.teams stored=named.teams />

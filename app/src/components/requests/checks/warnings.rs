@@ -4,6 +4,8 @@ use governance::ids::BreakGlassSessionId;
 use governance::support::markdown::strip_markdown;
 use governance::wire::events::EventView;
 use governance::wire::requests::{EarlierRejection, RequestRef, ReviewView};
+use crate::components::requests::resubmit::{is_from_pipeline, resubmit_offer};
+use governance::wire::requests::RequestWithContext;
 use leptos::prelude::*;
 use words::view;
 
@@ -151,8 +153,7 @@ fn stale(facts: &CheckFacts) -> Option<Check> {
 }
 
 fn resubmit_button(facts: &CheckFacts, label: &'static str) -> Option<AnyView> {
-    let href = format!("/requests/new?from={}", facts.request.id);
-    let can_resubmit = facts.rights.can_open_requests && is_in_request_form(facts.request.action);
-    can_resubmit
-        .then(|| view! { <LinkButton href size=Size::Small icon=Glyph::RotateCcw>{label}</LinkButton> }.into_any())
+    let RequestWithContext { view, context } = &facts.request;
+    let can_resubmit = facts.rights.can_open_requests && is_in_request_form(view.action);
+    can_resubmit.then(|| resubmit_offer(view, is_from_pipeline(view, context), label))
 }

@@ -49,6 +49,7 @@ pub fn WebhookBadge(
     large: bool,
 ) -> impl IntoView {
     let (tone, icon, label) = match (webhook.enabled, webhook.disabled_because.is_some()) {
+        (true, _) if webhook.paused_until.is_some() => (Tone::Warn, Glyph::Clock, t!(webhooks.paused)),
         (true, _) => (Tone::Ok, Glyph::CircleCheck, t!(webhooks.enabled)),
         (false, true) => (Tone::Danger, Glyph::CircleX, t!(webhooks.disabled)),
         (false, false) => (Tone::Neutral, Glyph::Ban, t!(webhooks.disabled)),

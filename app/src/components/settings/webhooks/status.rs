@@ -1,5 +1,6 @@
 //! The status card of a webhook.
 
+use governance::timing::time::instant_in_words;
 use leptos::prelude::*;
 use messages::outgoing::TargetNames;
 use messages::webhooks::WebhookView;
@@ -22,6 +23,10 @@ pub fn WebhookStatus(webhook: WebhookView, moment: Moment) -> impl IntoView {
                 <p>{rich!(webhooks.disabled_text, reason = disabled_reason)}</p>
             </Notice>
         }
+    });
+    let paused = webhook.paused_until.filter(|_| webhook.enabled).map(|until| {
+        let until = instant_in_words(until, moment.zone);
+        view! { <Notice tone=Tone::Warn title=t!(webhooks.paused_title, until)><p>{t!(webhooks.paused_text)}</p></Notice> }
     });
     let last = match webhook.last_delivery.clone() {
         Some(last) => {
@@ -53,6 +58,7 @@ pub fn WebhookStatus(webhook: WebhookView, moment: Moment) -> impl IntoView {
     let facts = view! {
         <div class="grid gap-4">
             {disabled}
+            {paused}
             <Facts>
                 <Fact term=t!(webhooks.url)><span class="break-all">{url}</span></Fact>
                 <Fact term=t!(webhooks.events)>{events}</Fact>

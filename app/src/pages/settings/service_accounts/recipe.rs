@@ -122,7 +122,7 @@ async fn find_closed_gate(system: &System, caller: &Caller, account: &str) -> Re
 }
 
 /// Prefers the project that is named like the repository, then one that the account can deploy, then the trusted
-/// environment, then production.
+/// environment, then production. Returns `None` if several projects are equally likely.
 fn likely_target<'a>(
     all: &'a [EnvironmentView],
     pipeline: &TrustedPipeline,
@@ -131,15 +131,14 @@ fn likely_target<'a>(
     let repository = pipeline.repository.rsplit('/').next().unwrap_or_default();
     let production = production_names(all.iter().map(|environment| environment.name.as_str()));
     let access_to = access.by_environment();
-    all.iter().rev().max_by_key(|environment| {
+    let of_project = |environment: &EnvironmentView| {
+        (names::same(&environment.project.name, repository), access_to(environment))
+    };
+    let best = all.iter().rev().max_by_key(|environment| {
         let is_trusted = pipeline.environment.as_ref().is_some_and(|name| names::same(name, &environment.name));
-        (
-            names::same(&environment.project.name, repository),
-            access_to(environment),
-            is_trusted,
-            production.contains(&environment.name),
-        )
-    })
+        (of_project(environment), is_trusted, production.contains(&environment.name))
+    })?;
+    all.iter().all(|other| other.project.id == best.project.id || of_project(other) < of_project(best)).then_some(best)
 }
 
 fn render(data: RecipePageData) -> impl IntoView {
@@ -200,8 +199,9 @@ fn recipe_form(kind: RecipeKind, environments: &[EnvironmentView], target: Optio
         |one: &EnvironmentView| Choice::new(one.id.to_string(), format!("{} / {}", one.project.name, one.name));
     let choices: Vec<Choice> = environments.iter().map(choice).collect();
     let selected = target.map(|one| one.id.to_string()).unwrap_or_default();
+    let blank = if target.is_none() { t!(recipe.no_choice) } else { "" };
     let target = (choices.len() > 1)
-        .then(|| view! { <Field name="environment" label=t!(recipe.target)><Select choices selected /></Field> });
+        .then(|| view! { <Field name="environment" label=t!(recipe.target)><Select choices selected blank /></Field> });
     let kinds = KINDS.map(|(_, word, label)| Choice::new(word, label)).to_vec();
     let kind = KINDS.iter().find(|(one, ..)| *one == kind).map_or("", |(_, word, _)| word);
     view! {
@@ -230,7 +230,9 @@ fn missing_steps(data: &RecipePageData) -> AnyView {
     } else if !data.server_url.starts_with("https://") {
         steps.push(t!(recipe.no_https).into_any());
     }
-    if data.target.is_none() {
+    if data.target.is_none() && !data.environments.is_empty() {
+        steps.push(t!(recipe.choose_target).into_any());
+    } else if data.target.is_none() {
         let link = link("/settings/projects/new", t!(recipe.create_project));
         steps.push(view! { {rich!(recipe.no_target, link)} }.into_any());
     }

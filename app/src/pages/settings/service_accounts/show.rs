@@ -207,18 +207,20 @@ fn NewPipeline(account: String, first: bool) -> impl IntoView {
                     <Field name="bots" id=id("bots") label=t!(service_accounts.bots) hint=t!(service_accounts.bots_hint) error=form.error("bots")>
                         <TextInput value=form.value("bots", "") autocomplete="off" mono=true />
                     </Field>
-                    <Checkbox
-                        name="allowOutsideEvents"
-                        label=t!(service_accounts.outside_events)
-                        hint=t!(service_accounts.outside_events_hint)
-                        checked=form.is_selected("allowOutsideEvents", "true", false)
-                    />
-                    <Checkbox
-                        name="allowMergeQueue"
-                        label=t!(service_accounts.merge_queue)
-                        hint=t!(service_accounts.merge_queue_hint)
-                        checked=form.is_selected("allowMergeQueue", "true", false)
-                    />
+                    <div class="form only-github">
+                        <Checkbox
+                            name="allowOutsideEvents"
+                            label=t!(service_accounts.outside_events)
+                            hint=t!(service_accounts.outside_events_hint)
+                            checked=form.is_selected("allowOutsideEvents", "true", false)
+                        />
+                        <Checkbox
+                            name="allowMergeQueue"
+                            label=t!(service_accounts.merge_queue)
+                            hint=t!(service_accounts.merge_queue_hint)
+                            checked=form.is_selected("allowMergeQueue", "true", false)
+                        />
+                    </div>
                     <div class="actions"><Button icon=Glyph::Plus>{t!(service_accounts.trust)}</Button></div>
                 </Form>
             </Disclosure>

@@ -124,9 +124,11 @@ impl ProtectionAnalysis<'_> {
         let has_dangers = gaps.iter().any(|gap| self.opening(profile, &gap.dangerous).is_none());
 
         let label = match (hours, !schedules.is_empty(), has_dangers) {
-            (Some((week, _)), false, false) => {
-                label_for_gap(week).unwrap_or_else(|| t!(coverage.some_hours).to_owned())
-            }
+            (Some((week, zone)), false, false) => match label_for_gap(week) {
+                Some(label) if zone == own_zone => label,
+                Some(label) => t!(coverage.gap_in_zone, label, zone),
+                None => t!(coverage.some_hours).to_owned(),
+            },
             (None, true, false) => t!(coverage.some_dates).to_owned(),
             (None, false, true) => t!(coverage.dangers_only).to_owned(),
             _ => t!(coverage.partly).to_owned(),

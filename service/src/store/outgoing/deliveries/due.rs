@@ -12,7 +12,8 @@ use sea_orm::sea_query::{Expr, ExprTrait, Query};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use uuid::Uuid;
 
-/// Returns the webhooks of all organizations that have a due delivery, except paused ones and those in `busy`.
+/// Returns the webhooks of all organizations that have a due delivery, except those in `busy`. A pause holds all but
+/// [new tests](new_test).
 pub async fn webhooks_with_due(tx: &Tx, now: Timestamp, busy: &[WebhookId]) -> Result<Vec<WebhookId>, Error> {
     let paused = Query::select()
         .column(hooks::Column::Id)
@@ -26,7 +27,7 @@ pub async fn webhooks_with_due(tx: &Tx, now: Timestamp, busy: &[WebhookId]) -> R
         .filter(C::State.eq(DeliveryState::Waiting.key()))
         .filter(C::NextAt.lte(now))
         .filter(C::WebhookId.is_not_in(busy.iter().map(|id| id.0)))
-        .filter(C::WebhookId.not_in_subquery(paused))
+        .filter(C::WebhookId.not_in_subquery(paused).or(is_new_test()))
         .into_tuple()
         .all(&**tx)
         .await?;
@@ -50,6 +51,17 @@ pub async fn due(
     let due = if in_order { due } else { due.order_by_asc(C::NextAt) };
     let ids: Vec<Uuid> = due.order_by_asc(C::Id).limit(limit).into_tuple().all(&**tx).await?;
     Ok(ids.into_iter().map(DeliveryId).collect())
+}
+
+/// Returns a test that hasn't been tried yet.
+pub async fn new_test(tx: &Tx, webhook: WebhookId) -> Result<Option<DeliveryId>, Error> {
+    let waiting = rows::Entity::find().select_only().column(C::Id).filter(C::State.eq(DeliveryState::Waiting.key()));
+    let id = waiting.filter(C::WebhookId.eq(webhook.0)).filter(is_new_test()).into_tuple().one(&**tx).await?;
+    Ok(id.map(DeliveryId))
+}
+
+fn is_new_test() -> Expr {
+    C::EventId.is_null().and(C::Attempts.eq(0))
 }
 
 /// Leases a due delivery until `until`. Returns `None` if another process leased it first.

@@ -9,7 +9,7 @@ mod queue;
 mod state;
 
 pub use attempts::{attempts, last_attempted_by_webhook, last_attempts};
-pub use due::{due, lease, postpone, set_body, webhooks_with_due};
+pub use due::{due, lease, new_test, postpone, set_body, webhooks_with_due};
 pub(in crate::store) use erasure::{clear_bodies, erase};
 pub use lists::{get, list};
 pub(in crate::store) use queue::enqueue;

@@ -241,10 +241,13 @@ pub async fn build_views_with_outcomes(
     let approved_jobs = requests.values().map(|(request, _)| request);
     let approved_jobs = approved_jobs.filter(|request| request.run.is_some() && is_ready(request, system.now()));
     let jobs = request_jobs::find_many(tx, approved_jobs.map(|request| request.id).collect()).await?;
+    let rejected = requests.values().filter(|(request, _)| request.state == StateName::Rejected.word());
+    let reasons = rejection_reasons(tx, rejected.map(|(request, _)| request.id).collect()).await?;
     let view = |row: notifications::Model| {
+        let reason = reasons.get(&row.request_id).filter(|_| row.kind == NotificationKind::Decided.key());
         let request = requests.get(&row.request_id);
         let (request, newest) = request.ok_or_else(|| Error::internal("a notification's request is missing"))?;
-        build_view(
+        let mut message = build_view(
             row,
             request,
             jobs.get(&request.id),
@@ -252,9 +255,22 @@ pub async fn build_views_with_outcomes(
             &notified_events,
             system,
             caller,
-        )
+        )?;
+        message.view.text = message.view.text.or_else(|| reason.cloned());
+        Ok(message)
     };
     rows.into_iter().map(view).collect()
+}
+
+/// The event of a rejection has no text, because the review before it has the reason.
+async fn rejection_reasons(tx: &Tx, requests: Vec<Uuid>) -> Result<BTreeMap<Uuid, String>, Error> {
+    use crate::store::entities::reviews::{Column, Entity};
+    if requests.is_empty() {
+        return Ok(BTreeMap::new());
+    }
+    let query = Entity::find().filter(Column::RequestId.is_in(requests)).filter(Column::Comment.ne(""));
+    let found = query.filter(Column::Verdict.eq(governance::request::Verdict::Reject.word())).all(&**tx).await?;
+    Ok(found.into_iter().map(|review| (review.request_id, review.comment)).collect())
 }
 
 fn build_view(

@@ -7,7 +7,7 @@
 use super::conditions::containing;
 use crate::store::entities::requests::{self, Column as C};
 use governance::Action;
-use governance::ids::MemberId;
+use governance::ids::{MemberId, ProjectId};
 use governance::support::names;
 use sea_orm::sea_query::{Expr, ExprTrait, Func};
 use sea_orm::{ColumnTrait, Condition};
@@ -29,6 +29,8 @@ pub struct TextQuery {
     pub actions: Vec<(Action, String)>,
     /// The members whose names contain any of the words, each with the search key of the name.
     pub requesters: Vec<(MemberId, String)>,
+    /// The same for projects with several names. A request has only the name that its project had then.
+    pub projects: Vec<(ProjectId, String)>,
 }
 
 impl TextQuery {
@@ -40,10 +42,11 @@ impl TextQuery {
         if words.is_empty() { vec![key] } else { words }
     }
 
-    /// Returns the words that match no action or requester, and so must occur in the reason or the target.
+    /// Returns the words that match no action, requester or project, and so must occur in the reason or the target.
     pub(super) fn reason_or_target_words(&self) -> Vec<String> {
         let mut words = self.words();
         words.retain(|word| self.actions_with(word).next().is_none() && self.requesters_with(word).next().is_none());
+        words.retain(|word| self.projects_with(word).next().is_none());
         words
     }
 
@@ -58,6 +61,7 @@ impl TextQuery {
             texts.contains(word)
                 || self.actions_with(word).any(|action| action.key() == row.action)
                 || self.requesters_with(word).any(|requester| requester.0 == row.requester_id)
+                || self.projects_with(word).any(|project| Some(project.0) == row.project_id)
         };
         self.number == Some(row.number) || self.words().iter().all(has)
     }
@@ -76,7 +80,9 @@ impl TextQuery {
         if requesters.len() > MAX_REQUESTERS_IN_SQL {
             return None;
         }
+        let projects: Vec<_> = self.projects_with(word).map(|id| id.0).collect();
         let mut any = Condition::any()
+            .add_option((!projects.is_empty()).then(|| C::ProjectId.is_in(projects)))
             .add_option((!actions.is_empty()).then(|| C::Action.is_in(actions)))
             .add_option((!requesters.is_empty()).then(|| C::RequesterId.is_in(requesters)));
         for column in [C::Reason, C::TargetName, C::Tickets] {
@@ -93,6 +99,10 @@ impl TextQuery {
 
     fn actions_with(&self, word: &str) -> impl Iterator<Item = &Action> {
         self.actions.iter().filter(move |(_, key)| key.contains(word)).map(|(action, _)| action)
+    }
+
+    fn projects_with(&self, word: &str) -> impl Iterator<Item = ProjectId> {
+        self.projects.iter().filter(move |(_, key)| key.contains(word)).map(|(id, _)| *id)
     }
 
     fn requesters_with(&self, word: &str) -> impl Iterator<Item = MemberId> {

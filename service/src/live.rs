@@ -61,15 +61,8 @@ async fn load_with_permissions(
         notifications::count_unread(&tx, caller, Some(crate::notifications::MAX_UNREAD_COUNT), system.now()).await?;
     let unread = unread.notifications + unread.alerts;
     let (running, sessions) = (kinds.iter().any(|kind| is_session_start_or_end(*kind)), !kinds.is_empty());
-    let update = LiveUpdate {
-        last,
-        organization,
-        events,
-        more,
-        running,
-        sessions,
-        counts: LiveCounts { waiting, unread },
-    };
+    let update =
+        LiveUpdate { last, organization, events, more, running, sessions, counts: LiveCounts { waiting, unread } };
     Ok((update, permissions))
 }
 

@@ -16,7 +16,7 @@ use super::run::{ReportForm, StartForm};
 use crate::components::markdown::Markdown;
 use crate::components::plain_text::PlainText;
 use crate::form;
-use crate::kit::{Button, Card, CodeBlock, Disclosure, Form, Glyph, LinkButton, Variant};
+use crate::kit::{Button, Card, CodeBlock, Disclosure, Form, Glyph, Variant};
 use crate::moment::Moment;
 use crate::server_functions::requests::{FinishRun, RunRequestNow};
 
@@ -119,7 +119,8 @@ pub fn OutcomeCard(
             && !is_target_deleted
             && request.admission.is_none()
             && super::is_in_request_form(request.action);
-    let resubmit = can_resubmit.then(|| super::resubmit::resubmit_offer(&request, is_from_pipeline, t!(request.resubmit)));
+    let resubmit =
+        can_resubmit.then(|| super::resubmit::resubmit_offer(&request, is_from_pipeline, t!(request.resubmit)));
     let approvers = approvers_line(&request, &approvers, approved_at, moment);
     // Until the request runs, the line of approvers says it all.
     let is_repeated = approvers.is_some() && state == StateName::Approved && executor_status.is_none();

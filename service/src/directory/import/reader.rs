@@ -64,7 +64,8 @@ impl Record {
         // Beside a column of projects, one of services is something else.
         let has_project = self.cells.iter().any(|cell| Column::from_heading(cell) == Some(Column::Project));
         let column = move |cell: &str| {
-            Column::from_heading(cell).or((!has_project && cell.eq_ignore_ascii_case("service")).then_some(Column::Project))
+            Column::from_heading(cell)
+                .or((!has_project && cell.eq_ignore_ascii_case("service")).then_some(Column::Project))
         };
         self.cells.iter().enumerate().filter_map(move |(index, cell)| Some((column(cell)?, index)))
     }

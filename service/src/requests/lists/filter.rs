@@ -4,7 +4,7 @@ use crate::Caller;
 use crate::store::requests::search::{Order, RequestCriteria, RequestStateFilter, TextQuery};
 use chrono::TimeDelta;
 use governance::ids::{EnvironmentId, TemplateId};
-use governance::organization::action::{ActionType, Actions};
+use governance::organization::action::ActionType;
 use governance::organization::resources::{Environment, Resources};
 use governance::reporting::evidence::{ApprovalBasis, environment_name_id};
 use governance::reporting::insights::{Age, OpenedBetween};
@@ -223,7 +223,10 @@ fn text_criteria(text: &str, roster: &Roster, resources: &Resources) -> Option<T
     });
     let requesters = people.chain(accounts).filter_map(|(id, name)| Some((id, matching(name)?)));
     let projects = resources.projects().filter(|project| !project.aliases.is_empty()).filter_map(|project| {
-        Some((project.id, matching(&Vec::from_iter(resources.names(governance::Place::Project(project.id))).join(" "))?))
+        Some((
+            project.id,
+            matching(&Vec::from_iter(resources.names(governance::Place::Project(project.id))).join(" "))?,
+        ))
     });
     Some(TextQuery {
         actions: actions.collect(),

@@ -10,9 +10,7 @@ use governance::ids::{OrganizationId, WebhookId};
 use messages::outgoing::{CdEventsVersion, Chat, Endpoint, EventFilter, Format, TargetFilter};
 use messages::webhooks::DeliveryState;
 use sea_orm::sea_query::{Expr, LockBehavior, LockType};
-use sea_orm::{
-    ActiveModelTrait, ColumnTrait, Condition, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect,
-};
+use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect};
 use std::collections::BTreeMap;
 use webhooks::Column as C;
 

@@ -4,7 +4,7 @@
 use super::queue::on_target;
 use super::search::likely;
 use super::{from_joined_rows, read_many, related};
-use crate::store::database::cache::open_requests::{CachedRequest, with_open_requests};
+use crate::store::database::cache::open_requests::{CachedRequest, with_open_requests_in_any_tx};
 use crate::store::database::prepared::{PreparedQuery, parameter};
 use crate::store::entities::claims;
 use crate::store::entities::requests::{Column as C, Entity};
@@ -35,6 +35,11 @@ pub(crate) async fn unfinished_before(
     now: Timestamp,
 ) -> Result<Vec<(Request, bool)>, Error> {
     let Some(environment) = request.target.environment.filter(|_| request.takes_turns()) else { return Ok(Vec::new()) };
+    // A write can't use the cache. It only asks in order to find a waiting rollback, and those are rare.
+    if !tx.is_read_only() && !has_waiting_rollback(tx, reader.organization, environment.0).await? {
+        return Ok(Vec::new());
+    }
+
     let is_before = |other: &&CachedRequest| {
         let goes_first =
             other.state == StateName::Executing || other.is_rollback || other.number.unsigned_abs() < request.number;
@@ -47,9 +52,10 @@ pub(crate) async fn unfinished_before(
     };
     let rank =
         |other: &CachedRequest| (other.state != StateName::Executing, !other.is_rollback, -other.number, other.id);
-    let mut ranked =
-        with_open_requests(tx, reader.organization, |all| Vec::from_iter(all.iter().filter(is_before).map(rank)))
-            .await?;
+    let mut ranked = with_open_requests_in_any_tx(tx, reader.organization, |all| {
+        Vec::from_iter(all.iter().filter(is_before).map(rank))
+    })
+    .await?;
     ranked.sort_unstable();
     ranked.truncate(MAX_UNFINISHED);
 
@@ -61,6 +67,18 @@ pub(crate) async fn unfinished_before(
         (other, is_rollback)
     };
     Ok(found.into_iter().map(with_kind).collect())
+}
+
+async fn has_waiting_rollback(tx: &Tx, organization: OrganizationId, environment: uuid::Uuid) -> Result<bool, Error> {
+    let actions = [Action::RollbackExecute, Action::ClusterRollback];
+    let waiting = Entity::find()
+        .select_only()
+        .column(C::Number)
+        .filter(C::OrganizationId.eq(organization.0))
+        .filter(C::State.is_in([StateName::Pending.word(), StateName::Approved.word()]))
+        .filter(C::EnvironmentId.eq(environment))
+        .filter(C::Action.is_in(actions.iter().map(Action::key)).or(C::RollsBackTo.is_not_null()));
+    Ok(waiting.into_tuple::<i64>().one(&**tx).await?.is_some())
 }
 
 /// Whether a release that was claimed after `since` is running in the request's environment.

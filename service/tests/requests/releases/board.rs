@@ -11,8 +11,9 @@ use service::coverage::{self, BoardCell, Release, TableQuery};
 use service::requests::Submission;
 use service::{Caller, directory, home};
 
+/// The samples' image isn't named like their project, so the board names it.
 fn version(release: &Release) -> &str {
-    release.version.as_deref().unwrap_or("none")
+    release.version.as_deref().map_or("none", |version| version.trim_start_matches("queue "))
 }
 
 impl Releases {

@@ -1,11 +1,11 @@
 //! The checks that give an approver or the requester a reason to look again.
 
+use crate::components::requests::resubmit::{is_from_pipeline, resubmit_offer};
 use governance::ids::BreakGlassSessionId;
 use governance::support::markdown::strip_markdown;
 use governance::wire::events::EventView;
-use governance::wire::requests::{EarlierRejection, RequestRef, ReviewView};
-use crate::components::requests::resubmit::{is_from_pipeline, resubmit_offer};
 use governance::wire::requests::RequestWithContext;
+use governance::wire::requests::{EarlierRejection, RequestRef, ReviewView};
 use leptos::prelude::*;
 use words::view;
 
@@ -19,7 +19,7 @@ use crate::components::break_glass::session_link;
 use crate::components::markdown::Markdown;
 use crate::components::plain_text::one_line;
 use crate::form;
-use crate::kit::{Button, Form, Glyph, LinkButton, Size, Variant};
+use crate::kit::{Button, Form, Glyph, Size, Variant};
 use crate::moment::Moment;
 use crate::server_functions::members::ConfirmMembers;
 use crate::server_functions::requests::NudgeRequest;

@@ -17,9 +17,9 @@ use crate::components::requests::byline::Byline;
 use crate::components::requests::dialogs::CANCEL_DIALOG_ID;
 use crate::components::requests::executor;
 use crate::components::requests::outcome::{MissingJob, OutcomeCard};
+use crate::components::requests::resubmit::is_from_pipeline;
 use crate::components::requests::superseded::superseded_badge;
 use crate::components::requests::title::title_from_reason;
-use crate::components::requests::resubmit::is_from_pipeline;
 use crate::kit::{Crumb, Glyph, Icon, Menu, MenuItem, PageHeader};
 
 /// A change that passes under access writes no event, so the page asks for new ones this often.

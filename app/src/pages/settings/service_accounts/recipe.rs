@@ -131,9 +131,8 @@ fn likely_target<'a>(
     let repository = pipeline.repository.rsplit('/').next().unwrap_or_default();
     let production = production_names(all.iter().map(|environment| environment.name.as_str()));
     let access_to = access.by_environment();
-    let of_project = |environment: &EnvironmentView| {
-        (names::same(&environment.project.name, repository), access_to(environment))
-    };
+    let of_project =
+        |environment: &EnvironmentView| (names::same(&environment.project.name, repository), access_to(environment));
     let best = all.iter().rev().max_by_key(|environment| {
         let is_trusted = pipeline.environment.as_ref().is_some_and(|name| names::same(name, &environment.name));
         (of_project(environment), is_trusted, production.contains(&environment.name))

@@ -269,7 +269,7 @@ async fn rejection_reasons(tx: &Tx, requests: Vec<Uuid>) -> Result<BTreeMap<Uuid
         return Ok(BTreeMap::new());
     }
     let query = Entity::find().filter(Column::RequestId.is_in(requests)).filter(Column::Comment.ne(""));
-    let found = query.filter(Column::Verdict.eq(governance::request::Verdict::Reject.word())).all(&**tx).await?;
+    let found = query.filter(Column::Verdict.eq("reject")).all(&**tx).await?;
     Ok(found.into_iter().map(|review| (review.request_id, review.comment)).collect())
 }
 

@@ -25,6 +25,7 @@ fn moment() -> Moment {
 
 fn webhook() -> WebhookView {
     WebhookView {
+        paused_until: None,
         id: WebhookId(Uuid::from_u128(1)),
         name: "Pipeline".into(),
         format: Format::Standard,

@@ -4,7 +4,7 @@
 pub mod fields;
 pub(crate) mod glob;
 pub mod letters;
-pub mod list;
+pub(crate) mod list;
 pub mod machine_text;
 pub mod markdown;
 pub(crate) mod memo;

@@ -1,6 +1,5 @@
 //! A one-line summary of a request's approval progress.
 
-use governance::support::list::join_with_conjunction;
 use governance::wire::requests::{PolicyProgress, RequestWithContext, Seats};
 use leptos::prelude::*;
 use std::collections::BTreeSet;
@@ -79,14 +78,14 @@ pub fn approval_counts(policy: &PolicyProgress) -> (u32, u32) {
     (given, policy.required.max(given.saturating_add(1)))
 }
 
-/// A progress bar with "1 of 2", and who is asked: "You, for SRE", or else "Waiting for SRE and security".
+/// A progress bar with "1 of 2", and who is asked: "You, for SRE", or else "Waiting for SRE, security".
 #[component]
 pub fn ProgressLine(progress: ApprovalProgress) -> impl IntoView {
     let done = progress.done;
     let total = progress.total;
     let list = |names: BTreeSet<&String>| {
         let names = Vec::from_iter(names.into_iter().map(|name| reveal_hidden(name).0));
-        non_empty(join_with_conjunction(&names, t!(checks.and)))
+        non_empty(names.join(", "))
     };
     let asked = match (&progress.seats.yours, &progress.seats.open) {
         (Some(yours), _) => {

@@ -155,7 +155,7 @@ impl Request {
     /// Cancels a pending request that its own requester has resubmitted as `newer`. A job's request stays, because the job
     /// waits for it.
     pub fn cancel_as_resubmitted(self, newer: &Self, now: Timestamp) -> Option<Outcome> {
-        let is_own = self.requester == newer.requester && self.opener().member_id() == Some(newer.requester);
+        let is_own = self.requester == newer.requester && self.token.is_none();
         if is_own && self.state_at(now) == StateName::Pending { self.cancel_for(newer, now) } else { None }
     }
 

@@ -9,7 +9,7 @@ use super::steps::{OpenedRequest, approve_and_confirm, open_request, reject};
 async fn request_under(acme: &Installation, policy: Value) -> OpenedRequest {
     acme.protect_production(policy).await;
     let payload = json!({ "mediaType": "text/plain", "text": "api 1.4.2" });
-    open_request(&acme.rest, merged(deployment(), json!({ "payload": payload }))).await
+    open_request(&acme.owner().await.rest(), merged(deployment(), json!({ "payload": payload }))).await
 }
 
 #[tokio::test]
@@ -196,6 +196,23 @@ async fn resubmitting_ones_own_pending_request_cancels_it() {
     owner.open(&format!("/requests/new?from={}", first.id)).await;
     owner.press("Open request").await;
     assert_eq!(acme.rest.get(&format!("/requests/{}", first.id)).await["state"], "cancelled");
+}
+
+#[tokio::test]
+async fn request_of_a_job_points_to_a_new_run_and_stays_if_it_is_resubmitted_anyway() {
+    let acme = acme().await;
+    acme.protect_production(one_approval()).await;
+    let (owner, bo) = (acme.owner().await, acme.join("Bo").await);
+    let job = open_request(&acme.rest, deployment()).await;
+    let changes = json!({ "comment": "Keep the bucket.", "changesRequested": true });
+    bo.rest().post(&format!("/requests/{}/comments", job.id), changes).await;
+    owner.open(&job.page).await;
+    owner.main().assert_contains("start a new run");
+    owner.link("Resubmit with changes").assert_absent();
+
+    owner.open(&format!("/requests/new?from={}", job.id)).await;
+    owner.press("Open request").await;
+    assert_eq!(acme.rest.get(&format!("/requests/{}", job.id)).await["state"], "pending");
 }
 
 #[tokio::test]

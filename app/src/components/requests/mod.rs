@@ -27,7 +27,7 @@ pub mod preview;
 pub mod preview_result;
 pub mod progress;
 pub mod reject;
-pub mod resubmit;
+mod resubmit;
 pub mod review;
 pub mod row;
 pub mod run;

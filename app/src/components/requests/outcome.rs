@@ -45,7 +45,6 @@ pub fn OutcomeCard(
     given_up: Option<String>,
     /// Whether the user can open requests, and so can resubmit this one.
     can_open_requests: bool,
-    #[prop(optional)] is_from_pipeline: bool,
     /// Whether Countersign cancelled the request, and no member did.
     #[prop(optional)]
     is_cancelled_automatically: bool,
@@ -119,8 +118,7 @@ pub fn OutcomeCard(
             && !is_target_deleted
             && request.admission.is_none()
             && super::is_in_request_form(request.action);
-    let resubmit =
-        can_resubmit.then(|| super::resubmit::resubmit_offer(&request, is_from_pipeline, t!(request.resubmit)));
+    let resubmit = can_resubmit.then(|| super::resubmit::resubmit_offer(&request, t!(request.resubmit)));
     let approvers = approvers_line(&request, &approvers, approved_at, moment);
     // Until the request runs, the line of approvers says it all.
     let is_repeated = approvers.is_some() && state == StateName::Approved && executor_status.is_none();

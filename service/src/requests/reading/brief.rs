@@ -145,12 +145,20 @@ pub(crate) async fn load_brief_without_changes(
         None => None,
     };
     let (base_url, now) = (system.base_url().to_owned(), system.now());
+    let history = requests::request_history::for_views(tx, organization, std::slice::from_ref(&request)).await?;
+    let counted = Vec::from_iter(history.values().flat_map(|history| history.approvers(&request, facts)));
     let facts = facts.clone();
-    if !PayloadBrief::is_required_for(request.action) {
-        return Ok(RequestBrief::new(&request, None, token, &facts, &base_url, now));
+    let mut brief = if PayloadBrief::is_required_for(request.action) {
+        let payload = requests::payload(tx, request.id).await?;
+        blocking(move || RequestBrief::new(&request, payload.as_ref(), token, &facts, &base_url, now)).await?
+    } else {
+        RequestBrief::new(&request, None, token, &facts, &base_url, now)
+    };
+    // A finished request has recorded whose approvals counted.
+    if (1..brief.approved_by.len()).contains(&counted.len()) {
+        brief.approved_by = counted;
     }
-    let payload = requests::payload(tx, request.id).await?;
-    blocking(move || RequestBrief::new(&request, payload.as_ref(), token, &facts, &base_url, now)).await
+    Ok(brief)
 }
 
 /// Builds the summary of the break-glass session that an event belongs to.

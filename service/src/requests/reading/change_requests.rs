@@ -7,6 +7,7 @@ use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::{Caller, Error};
 use governance::support::markdown::strip_markdown;
 use governance::support::visible::one_line;
+use governance::wire::directory::TokenScope;
 use governance::{Request, StateName, Timestamp};
 use std::collections::BTreeSet;
 
@@ -41,7 +42,11 @@ pub(super) async fn load(
     let mut heard = BTreeSet::new();
     for one in newest_first {
         for (member, text) in discussions.remove(&one.id).unwrap_or_default().open_change_requests {
-            let (name, text) = (roster.member_name(member), one_line(&strip_markdown(&text), MAX_QUOTE_CHARS));
+            let name = roster.member_name(member);
+            let text = match caller.require_scope(TokenScope::RequestsRead) {
+                Ok(()) => one_line(&strip_markdown(&text), MAX_QUOTE_CHARS).to_string(),
+                Err(_) => t!(requests.comment_not_shown).to_owned(),
+            };
             if !heard.insert(member) {
                 continue;
             }

@@ -1,10 +1,9 @@
 //! The checks that give an approver or the requester a reason to look again.
 
-use crate::components::requests::resubmit::{is_from_pipeline, resubmit_offer};
+use crate::components::requests::resubmit::resubmit_offer;
 use governance::ids::BreakGlassSessionId;
 use governance::support::markdown::strip_markdown;
 use governance::wire::events::EventView;
-use governance::wire::requests::RequestWithContext;
 use governance::wire::requests::{EarlierRejection, RequestRef, ReviewView};
 use leptos::prelude::*;
 use words::view;
@@ -153,7 +152,6 @@ fn stale(facts: &CheckFacts) -> Option<Check> {
 }
 
 fn resubmit_button(facts: &CheckFacts, label: &'static str) -> Option<AnyView> {
-    let RequestWithContext { view, context } = &facts.request;
-    let can_resubmit = facts.rights.can_open_requests && is_in_request_form(view.action);
-    can_resubmit.then(|| resubmit_offer(view, is_from_pipeline(view, context), label))
+    let can_resubmit = facts.rights.can_open_requests && is_in_request_form(facts.request.action);
+    can_resubmit.then(|| resubmit_offer(&facts.request, label))
 }

@@ -2,6 +2,7 @@
 
 use governance::ids::RequestId;
 use governance::payloads::change_summary::PayloadFormat;
+use governance::payloads::danger::Doubt;
 use governance::payloads::payload::BoundInputs;
 use governance::request::{BulkReviewKey, BulkReviewMismatch, MAX_BULK_REVIEW_REQUESTS};
 use governance::wire::requests::RequestWithContext;
@@ -85,9 +86,12 @@ pub(super) async fn load() -> Result<Selection, AppError> {
 /// Returns why a request can't be reviewed here. Without a shared payload, the page has only its summary.
 fn find_obstacle(request: &RequestWithContext, is_shared: bool) -> Option<String> {
     let has_payload = request.payload.media_type.is_some();
-    let is_summarized = request.shown_summary().is_some_and(|summary| {
-        summary.format != PayloadFormat::Text && summary.shows_all_dangers(usize::MAX, usize::MAX)
-    });
+    // A comparison's summary doesn't say whether the payload was fully read.
+    let is_read = request.payload.summary.as_ref().is_some_and(|own| matches!(own.doubt, None | Some(Doubt::NoBefore)));
+    let is_summarized = is_read
+        && request.shown_summary().is_some_and(|summary| {
+            summary.format != PayloadFormat::Text && summary.shows_all_dangers(usize::MAX, usize::MAX)
+        });
     if !request.can_approve.eligible {
         Some(request.can_approve.reason.clone().unwrap_or_default())
     } else if request.superseded_by.is_some() {

@@ -5,12 +5,14 @@ mod data;
 use governance::ids::RequestId;
 use governance::payloads::payload::BoundInputs;
 use governance::request::{BulkReviewMismatch, MAX_BULK_REVIEW_REQUESTS};
+use governance::wire::requests::RequestContext;
 use governance::wire::requests::RequestWithContext;
 use leptos::prelude::*;
 use leptos_meta::Title;
 use words::view;
 
 use self::data::{BulkReview, Changes, Selection};
+use crate::components::markdown::to_plain_text;
 use crate::components::payload::{ChangeSummaryCard, LinkedSummary, PayloadCard, danger_badge};
 use crate::components::requests::approve::describe_changes;
 use crate::components::requests::bound_inputs::{BoundInputsCard, bound_facts};
@@ -152,7 +154,17 @@ fn own_changes(request: &RequestWithContext, bound: &BoundInputs) -> AnyView {
 fn warnings_notice(requests: &[RequestWithContext]) -> Option<AnyView> {
     let lines = requests.iter().flat_map(|request| {
         let later_runs = request.context.later_runs.iter().map(|run| run.describe_as_later());
-        let all = request.context.objections.iter().cloned().chain(later_runs);
+        let RequestContext { objections, earlier_rejection, included_rejection, artifact_rejection, .. } =
+            &request.context;
+        let rejections = [
+            earlier_rejection.as_ref().map(|one| &one.review),
+            included_rejection.as_ref().map(|one| &one.review),
+            artifact_rejection.as_ref().map(|one| &one.review),
+        ];
+        let reasons = rejections.into_iter().flatten().filter(|review| !review.comment.is_empty());
+        let reasons = reasons
+            .map(|review| t!(decision.reason_of, name = review.by.name, reason = to_plain_text(&review.comment)));
+        let all = objections.iter().cloned().chain(reasons).chain(later_runs);
         all.map(|warning| view! { <li>{format!("#{}: {}", request.number, reveal_hidden(&warning).0)}</li> })
     });
     let lines = Vec::from_iter(lines);
@@ -168,7 +180,9 @@ fn decision_section(
 ) -> AnyView {
     let mut confirmations = Confirmations::for_requests(requests);
     // The form can be in view before the section with a danger is.
-    for request in requests.iter().filter(|_| matches!(changes, Changes::Separate(_))) {
+    let dangers = Vec::from_iter(requests.iter().map(|request| request.shown_summary().map(|summary| summary.dangers)));
+    let differ = matches!(changes, Changes::Separate(_)) || dangers.windows(2).any(|pair| pair[0] != pair[1]);
+    for request in requests.iter().filter(|_| differ) {
         let dangerous = request.shown_summary().filter(|summary| !summary.dangers.is_empty());
         let target = reveal_hidden(&request.target.name).0;
         confirmations

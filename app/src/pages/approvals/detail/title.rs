@@ -17,7 +17,6 @@ use crate::components::requests::byline::Byline;
 use crate::components::requests::dialogs::CANCEL_DIALOG_ID;
 use crate::components::requests::executor;
 use crate::components::requests::outcome::{MissingJob, OutcomeCard};
-use crate::components::requests::resubmit::is_from_pipeline;
 use crate::components::requests::superseded::superseded_badge;
 use crate::components::requests::title::title_from_reason;
 use crate::kit::{Crumb, Glyph, Icon, Menu, MenuItem, PageHeader};
@@ -151,7 +150,6 @@ fn outcome(data: &RequestPageData) -> Option<AnyView> {
             approvers=overview.approvers.clone()
             given_up=executor::given_up_message(&overview.detail.timeline)
             can_open_requests={data.can_open_requests && !is_record}
-            is_from_pipeline=is_from_pipeline(request, &overview.context)
             is_cancelled_automatically={overview.context.cancelled_automatically || is_record}
             is_run_by_user={was_started_in_person && can_report}
             is_only_approver=data.is_only_approver()

@@ -86,12 +86,11 @@ fn earlier_request_for_changes_is_shown_once_the_author_of_a_later_one_approves(
         detail: json!({ "changesRequested": true }),
         hash: String::new(),
     };
-    let timeline = [change_request(1, ANA), change_request(2, BO)];
-    let named = |approvals: &[MemberId]| {
-        find_change_request(&request_view_for(EL, approvals), &timeline).map(|event| event.sequence)
-    };
-    assert_eq!(named(&[]), Some(2));
-    assert_eq!(named(&[BO]), Some(1), "Bo approved, and Ana still waits");
+    let review = EventView { kind: Some(EventKind::RequestReviewed), detail: json!({}), ..change_request(3, BO) };
+    let timeline = [change_request(1, ANA), change_request(2, BO), review];
+    let named = |events| find_change_request(&request_view_for(EL, &[]), events).map(|event| event.sequence);
+    assert_eq!(named(&timeline[..2]), Some(2));
+    assert_eq!(named(&timeline), Some(1), "Bo approved, and Ana still waits");
 }
 
 #[test]

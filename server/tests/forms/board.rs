@@ -18,24 +18,24 @@ async fn says_what_runs_and_what_is_on_its_way_and_leads_to_both() {
     bo.open("/environments").await;
     assert_eq!(bo.find("thead th").texts(), ["Project", "Staging", "Production"]);
     let cell = bo.find("tbody td").last();
-    cell.assert_contains("production 1.1 just now");
+    cell.assert_contains("production queue 1.1 just now");
     cell.find("[role=img]").named("Needs 1 approval").assert_shown();
-    assert_eq!(cell.link("1.2 needs you 0 of 1").attribute("href"), next.page);
+    assert_eq!(cell.link("queue 1.2 needs you 0 of 1").attribute("href"), next.page);
     bo.save_for_axe();
 
     bo.find("tbody th").follow("api").await;
-    bo.find("#board").assert_contains("1.2 needs you");
+    bo.find("#board").assert_contains("queue 1.2 needs you");
     bo.save_for_axe();
-    bo.find("#board").follow("production 1.1").await;
+    bo.find("#board").follow("production queue 1.1").await;
     let rows = bo.card("Releases").find("li");
-    assert_eq!(rows.find("a").texts(), ["1.2 needs you", "1.1 succeeded", "1.0 succeeded"]);
+    assert_eq!(rows.find("a").texts(), ["queue 1.2 needs you", "queue 1.1 succeeded", "queue 1.0 succeeded"]);
     assert_eq!(rows.containing("Latest").find("a").attribute("href"), current.page);
     bo.card("What needs approval").find("tr").containing("Deployments, promotions, rollbacks").assert_shown();
     bo.save_for_axe();
 
     let owner = acme.owner().await;
     owner.open("/environments").await;
-    owner.main().assert_shows("1.2 waits for approval");
+    owner.main().assert_shows("queue 1.2 waits for approval");
     owner.main().follow("Protection").await;
     owner.field("Select api / production").assert_shown();
 }

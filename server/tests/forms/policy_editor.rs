@@ -359,7 +359,7 @@ async fn the_list_says_what_a_policy_needs_and_when() {
         (
             "Usual",
             json!({ "exceptActions": ["environment.policy_update", "break_glass.initiate"] }),
-            ["1 approval", ""],
+            ["1 approval", "Always"],
         ),
         ("Unusual", json!({ "exceptActions": ["token.issue"] }), ["1 approval", "Not for Token Issue"]),
         (

@@ -188,11 +188,10 @@ async fn reevaluating_moves_a_request_to_the_newer_version_of_its_policy() {
 #[tokio::test]
 async fn resubmitting_ones_own_pending_request_cancels_it() {
     let acme = acme().await;
-    let actions = json!({ "actions": ["manifest.apply"] });
-    acme.protect_production(merged(one_approval(), actions)).await;
+    acme.protect_production(one_approval()).await;
     acme.join("Bo").await;
     let owner = acme.owner().await;
-    let first = open_request(&owner.rest(), merged(deployment(), json!({ "action": "manifest.apply" }))).await;
+    let first = open_request(&owner.rest(), deployment()).await;
     owner.open(&format!("/requests/new?from={}", first.id)).await;
     owner.press("Open request").await;
     assert_eq!(acme.rest.get(&format!("/requests/{}", first.id)).await["state"], "cancelled");
@@ -222,7 +221,8 @@ async fn cancelling_a_cancelled_request_says_so() {
     let owner = acme.owner().await;
     owner.open(&page).await;
     acme.rest.post(&format!("/requests/{id}/cancellation"), json!({})).await;
-    owner.find("#dialogs form button[type=submit]").click().await;
+    owner.press("More actions").await;
+    owner.open_dialog("Cancel request…", "Cancel request #").press("Cancel request #").await;
     owner.main().assert_contains(&format!("#{number} is already cancelled."));
 }
 

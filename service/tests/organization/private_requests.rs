@@ -426,8 +426,8 @@ async fn a_webhook_stays_limited_through_an_older_clients_change_and_a_deletion(
     };
     assert_eq!(change(json!({})).await.unwrap(), "cluster lab");
     clusters::delete(system, &cast.di, lab).await.unwrap();
-    assert_eq!(change(json!({ "projects": ["api"] })).await.unwrap(), format!("project api, cluster {lab}"));
-    assert_eq!(change(json!({ "projects": [], "clusters": [lab] })).await.unwrap(), format!("cluster {lab}"));
+    assert_eq!(change(json!({ "projects": ["api"] })).await.unwrap(), "project api, cluster (deleted)");
+    assert_eq!(change(json!({ "projects": [], "clusters": [lab] })).await.unwrap(), "cluster (deleted)");
     assert!(field_error(change(json!({ "projects": ["apu"] })).await, "projects").contains("apu"));
     assert_eq!(change(json!({ "clusters": [] })).await.unwrap(), "all projects and clusters");
 }

@@ -128,7 +128,7 @@ async fn replaced_request_and_requested_changes_take_the_button_away_and_refuse_
 
     let click = slack.click("ana");
     requests::request_changes(slack.system(), &slack.cast.cy, newer, "Wrong image", None).await.unwrap();
-    assert_refused(slack.approve("ana", &click).await, "requested changes");
+    assert_refused(slack.approve("ana", &click).await, "It has an objection");
     assert_eq!([slack.progress(older).await, slack.progress(newer).await], [(StateName::Pending, 0); 2]);
 }
 

@@ -59,7 +59,7 @@ test("a new action previews its title, and the policy editor finds it in a long 
 
   await rest.post("/actions", { key: "dns.change", payloadSchema: { required: ["record"], properties: { record: { type: "string" } } } });
   await visit(owner, "/requests/new");
-  await field(owner, "Action").selectOption("dns.change");
+  await owner.getByRole("combobox", { name: "Action", exact: true }).selectOption("dns.change");
   await expect(field(owner, "Payload")).toHaveValue('{\n  "record": ""\n}');
   await expect(field(owner, "Media type")).toHaveValue("application/json");
 

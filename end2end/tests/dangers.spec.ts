@@ -74,7 +74,8 @@ test("a comment is on the first screen, and a warning that arrives on an open pa
   const { id, number } = await rest.post("/requests", deployRequest({ payload: { text: read("tofu/aws.txt") } }));
   const [ana, bo] = [await join({ name: "Ana" }), await join({ name: "Bo" })];
   await expect(await ana.request.post(`/api/v1/requests/${id}/comments`, { data: { comment: "Careful: this drops the reports." } })).toBeOK();
-  await bo.setViewportSize(WIDE);
+  // The bar has the comment while the activity is below the screen.
+  await bo.setViewportSize({ ...WIDE, height: 600 });
   await visit(bo, `/approvals/${id}`);
   await expect(bo.locator("#approval-status").getByText("Careful")).toBeInViewport();
   await field(card(bo, "Your review"), "Comment").fill("Checked the backup.");
@@ -85,7 +86,7 @@ test("a comment is on the first screen, and a warning that arrives on an open pa
   await rejection.getByRole("button", { name: "Request changes" }).click();
   await expectNotice(ana, "You requested changes");
 
-  await expect(bo.locator("#approve")).toHaveAttribute("data-live", /^1 /);
+  await expect(bo.locator("#approve")).toContainText("Ana requested changes");
   const dialog = await openDialog(bo, bo.getByRole("button", APPROVE), `Approve #${number}?`);
   await expect(dialog).toContainText("Ana requested changes: ");
   await dialog.getByRole("button", { name: /^Yes, approve/ }).click();

@@ -221,6 +221,6 @@ test("on a phone, the filters collapse and nothing overflows horizontally", { ta
   await rowCheckbox(bo, two.number).check();
   expect(await horizontalOverflow(bo)).toBeLessThanOrEqual(0);
   await main(bo).getByRole("button", { name: "Review selected…" }).click();
-  await expect(main(bo).getByRole("button", { name: "Approve all 2" })).toBeVisible();
+  await expect(main(bo).getByRole("heading", { name: "Review 1 request" }), "the superseded one only gets a link").toBeVisible();
   expect(await horizontalOverflow(bo)).toBeLessThanOrEqual(0);
 });

@@ -92,7 +92,7 @@ test("an action is requested, approved by two people, run once and audited", { t
   await test.step("the inbox shows the progress", async () => {
     await inbox();
     await expect(row).toContainText("1 of 2");
-    await expect(row).toContainText("SRE: waiting · tech-lead: waiting");
+    await expect(row).toContainText("Waiting for SRE, tech-lead");
   });
 
   await test.step("the second approver completes the quorum", async () => {

@@ -25,6 +25,7 @@ test("the README's example runs from start to end", async ({ server, page, visit
     await visit(page, path);
     await expect(main(page)).toContainText(/1\.4\.1 → 1\.4\.2\. No other setting changed\.Since #\d+, deployed/);
     await page.getByRole("button", { name: /^Approve #/ }).click();
+    await page.getByRole("button", { name: /^Yes, approve/ }).click();
     await expectNotice(page, "You approved #");
     // A live update with this person's cookie must not overlap the next login.
     await page.goto("about:blank");

@@ -72,7 +72,8 @@ async function protectProduction(rest: Rest) {
 
 /** Opens a request, and returns Ana's message about it. */
 async function ask(rest: Rest, slack: MockSlack) {
-  const payload = { mediaType: "application/sql", text: "DROP TABLE orders;" };
+  // Slack can't approve a payload that someone has rejected.
+  const payload = { mediaType: "application/sql", text: `DROP TABLE orders; -- ${crypto.randomUUID()}` };
   const { id, number } = await rest.post("/requests", deployRequest({ reason: "Fix checkout <!channel>", payload }));
   const state = async () => (await rest.get(`/requests/${id}`)).state;
   return { id, number, state, message: await waitForMessage(slack, "Ana", `#${number} needs your approval`) };

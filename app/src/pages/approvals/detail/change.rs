@@ -25,12 +25,12 @@ pub(super) fn render(data: &mut RequestPageData) -> AnyView {
     let payload = payload(data, unchanged_dangers);
 
     let request = data.request().clone();
-    // Live updates replace the changes only if another run has changed their base or their headline. That keeps what the
-    // user unfolded.
+    // Live updates replace the changes only when the request ends, or another run has changed their base or their
+    // headline. That keeps what the user unfolded.
     let comparison = data.overview.context.comparison.as_ref();
     let base = comparison.map(|comparison| (comparison.base.number, comparison.same_as, &comparison.summary.headline));
     let commit_base = data.overview.context.commits.as_ref().map(|range| range.base.number);
-    let base_key = format!("base {base:?} {commit_base:?}");
+    let base_key = format!("base {base:?} {commit_base:?} {}", request.state.is_final());
     let since = data.changes_since_earlier.take().map(|diff| view! { <ResubmissionCard diff /> });
     let options = Some(data.viewer_options.clone());
     let detail = &mut data.overview.detail;

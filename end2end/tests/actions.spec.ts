@@ -61,7 +61,7 @@ test("a new action previews its title, and the policy editor finds it in a long 
   await visit(owner, "/requests/new");
   await owner.getByRole("combobox", { name: "Action", exact: true }).selectOption("dns.change");
   await expect(field(owner, "Payload")).toHaveValue('{\n  "record": ""\n}');
-  await expect(field(owner, "Media type")).toHaveValue("application/json");
+  await expect(owner.getByLabel("Media type")).toHaveValue("application/json");
 
   await visit(owner, "/approval-policies/new");
   await actionsSelect(owner).selectOption("chosen");

@@ -44,7 +44,7 @@ pub(super) async fn load(
         for (member, text) in discussions.remove(&one.id).unwrap_or_default().open_change_requests {
             let name = roster.member_name(member);
             let text = match caller.require_scope(TokenScope::RequestsRead) {
-                Ok(()) => one_line(&strip_markdown(&text), MAX_QUOTE_CHARS).to_string(),
+                Ok(()) => one_line(&strip_markdown(&text), MAX_QUOTE_CHARS).clone(),
                 Err(_) => t!(requests.comment_not_shown).to_owned(),
             };
             if !heard.insert(member) {

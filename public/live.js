@@ -35,6 +35,9 @@ const RETRY_DELAY_MS = 10_000;
 /** How long rows stay in place after the pointer moved over them. */
 const AIMING_MS = 1_500;
 const HELD_CHECK_MS = 200;
+/** After these events, the server compares open releases with the last deployment, which emits no event. */
+const COMPARING_EVENTS = ["request.opened", "request.succeeded", "request.failed"];
+const COMPARING_MS = 4_000;
 /** The URL of follow.js, resolved relative to this script. */
 const FOLLOW_SCRIPT_URL = new URL(root.dataset.follow ?? "", import.meta.url).href;
 
@@ -113,6 +116,7 @@ function applyUpdate({ last: newest, events, more, running, sessions, counts }) 
   const requestEvents = query("[data-live-requests]") ? newEvents : [];
   if (displayedEvents.length > 0 || requestEvents.some(({ actor }) => actor?.id === memberId)) scheduleRefresh();
   else if ((isNew && (more || running || hasSessionChanges)) || requestEvents.length > 0) scheduleJitteredRefresh();
+  if (requestEvents.some(({ kind }) => COMPARING_EVENTS.includes(kind))) setTimeout(scheduleJitteredRefresh, COMPARING_MS);
 }
 
 /** Refreshes after a random delay, so that an organization's pages don't all hit the server at once. */

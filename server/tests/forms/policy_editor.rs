@@ -397,3 +397,27 @@ async fn chosen_actions_need_one_and_office_hours_stay_ticked() {
     owner.open(&format!("{}/edit", owner.url().path())).await;
     assert!(owner.find("[name=outsideOfficeHours]").is_checked());
 }
+
+#[tokio::test]
+async fn deleted_team_is_shown_as_such_until_another_is_chosen() {
+    let acme = acme().await;
+    let team = acme.create("/teams", json!({ "name": "Platform", "members": [] })).await;
+    let quorum = json!({ "quorum": { "minApprovals": 1, "requiredTeamIds": ["Platform"] } });
+    let policy = acme.create("/approval-policies", merged(one_approval(), quorum)).await;
+    acme.rest.delete(&format!("/teams/{team}")).await;
+    acme.create("/teams", json!({ "name": "Platform", "members": [] })).await;
+
+    let owner = acme.owner().await;
+    let teams = owner.group(REQUIRED_TEAMS);
+    owner.open(&format!("/approval-policies/{policy}/edit")).await;
+    teams.assert_shows("a deleted team");
+    teams.assert_shows("Choose another team, or remove this one.");
+    owner.press("Save new version").await;
+    teams.assert_shows("This names a deleted team. Choose another team, or remove it.");
+    owner.main().assert_lacks(&team);
+
+    teams.uncheck("a deleted team");
+    teams.check("Platform");
+    owner.press("Save new version").await;
+    assert_eq!(acme.rest.get(&format!("/approval-policies/{policy}")).await["version"], 2);
+}

@@ -1,5 +1,8 @@
 //! The labels of the policy editor's fields, for use in error messages.
 
+use governance::Roster;
+use governance::ids::TeamId;
+
 use crate::app_error::{backticks_to_quotes, to_sentence};
 
 /// The name and label of each field that can have an error, in form order. Labels must match those in the form.
@@ -51,8 +54,21 @@ pub fn editor_field_label(field: &str) -> &str {
 /// Formats a validation message as a sentence, and replaces API field names such as `startHour` with their labels.
 /// Quoted user input is left unchanged.
 pub fn message_with_labels(message: &str) -> String {
+    if let Some(kind) = deleted_kind(message) {
+        return t!(editor.deleted_is_chosen, kind);
+    }
     let part = |text: &str| if text.ends_with('”') { text.to_owned() } else { replace_field_names(text) };
     to_sentence(&backticks_to_quotes(message).split_inclusive(['“', '”']).map(part).collect::<String>())
+}
+
+/// Recognizes the error for the ID of a deleted team or role. That ID means nothing to the editor's user.
+fn deleted_kind(message: &str) -> Option<&'static str> {
+    let id = message.split(['`', '“', '”']).nth(1).filter(|id| id.parse::<TeamId>().is_ok())?;
+    let empty = Roster::default();
+    let errors =
+        [(empty.team_lookup_error(id), t!(editor.kind_team)), (empty.role_lookup_error(id), t!(editor.kind_role))];
+    let shown = |text: &str| to_sentence(&backticks_to_quotes(text));
+    errors.into_iter().find(|(error, _)| shown(error) == shown(message)).map(|(_, kind)| kind)
 }
 
 fn replace_field_names(text: &str) -> String {

@@ -11,6 +11,7 @@ use governance::policy::{PolicyBody, Weekday};
 use governance::support::names;
 use governance::support::names::sort_key;
 use governance::{Action, Member, OrgRole, Roster, Scope, Team};
+use uuid::Uuid;
 
 use super::super::scope::capital;
 use crate::actions;
@@ -110,10 +111,13 @@ fn sort_by_label(choices: impl Iterator<Item = Choice>) -> Vec<Choice> {
 /// Adds options for selected values that don't exist, so that saving never drops them silently. `kind` is the noun for
 /// their hint, such as "team".
 pub(super) fn with_missing_choices(available: &[Choice], selected: &[String], kind: &str) -> Vec<Choice> {
-    let missing = selected
-        .iter()
-        .filter(|value| !available.iter().any(|choice| choice.value == **value))
-        .map(|value| Choice::new(value.clone(), value.clone()).hint(t!(editor.pick_missing, kind)));
+    let missing = selected.iter().filter(|value| !available.iter().any(|choice| choice.value == **value)).map(
+        |value| match value.parse::<Uuid>() {
+            // A new one with the same name would have another ID.
+            Ok(_) => Choice::new(value.clone(), t!(editor.pick_deleted, kind)).hint(t!(editor.pick_another, kind)),
+            Err(_) => Choice::new(value.clone(), value.clone()).hint(t!(editor.pick_missing, kind)),
+        },
+    );
     available.iter().cloned().chain(missing).collect()
 }
 

@@ -22,6 +22,6 @@ pub use follow_ups::{FollowUps, open_follow_ups_summary};
 pub use initiators::describe_initiators;
 pub use limits::{LimitsCard, LimitsForm};
 pub use requested_session::{RequestedSession, requested_session_title};
-pub use review::ReviewForm;
+pub use review::{ReviewForm, UNSENT_REVIEW_ID, UnsentReview};
 pub use session_actions::{SessionAction, SessionActionButtons};
 pub use start_refusal::StartRefusalNotice;

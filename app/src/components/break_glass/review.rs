@@ -9,11 +9,12 @@ use crate::components::markdown;
 use crate::components::people::PeopleList;
 use crate::form::{self, FormHandle};
 use crate::kit::{
-    Button, Choice, ChoiceLayout, Disclosure, ErrorSummary, Field, Form, FormRow, Glyph, RadioGroup, TextArea,
-    TextInput, Variant,
+    Button, Choice, ChoiceLayout, Disclosure, ErrorSummary, Field, Form, FormRow, Glyph, Notice, RadioGroup, TextArea,
+    TextInput, Tone, Variant,
 };
 use crate::server_functions::break_glass::ReviewSession;
 
+pub const UNSENT_REVIEW_ID: &str = "unsent-review";
 const MAX_FOLLOW_UP_ROWS: usize = 6;
 const INITIALLY_VISIBLE_ROWS: usize = 1;
 
@@ -100,5 +101,23 @@ pub fn ReviewForm(
             <Disclosure summary=t!(break_glass_session.more_follow_ups) open><div class="form">{more}</div></Disclosure>
             <div class="actions"><Button variant=Variant::Primary icon=Glyph::Check guarded=true>{t!(break_glass_session.submit_review)}</Button></div>
         </Form>
+    }
+}
+
+/// Keeps what a member typed, if someone else has submitted the review first. The styles hide it while it's empty, and
+/// `live.js` fills it when it replaces the form.
+#[component]
+pub fn UnsentReview() -> impl IntoView {
+    let form = FormHandle::new(form::state_for::<ReviewSession>());
+    let mut texts = vec![form.value("account", "")];
+    texts.extend(form.values("what", &[]));
+    texts.retain(|text| !text.is_empty());
+    view! {
+        <div class="unsent-review">
+            <Notice tone=Tone::Warn live=true title=t!(break_glass_session.unsent_title) />
+            <Field name="unsent" id=UNSENT_REVIEW_ID label=t!(break_glass_session.unsent_label)>
+                <TextArea rows=5 value=texts.join("\n\n") placeholder=" " />
+            </Field>
+        </div>
     }
 }

@@ -19,7 +19,7 @@ use words::view;
 use crate::actions;
 use crate::components::break_glass::{
     BypassedList, EndSessionForm, FollowUps, ReviewBadge, ReviewForm, SessionActionButtons, SessionBadge,
-    hidden_bypasses, was_ended_by_holder,
+    UNSENT_REVIEW_ID, UnsentReview, hidden_bypasses, was_ended_by_holder,
 };
 use crate::components::events::EventItem;
 use crate::components::markdown::Markdown;
@@ -170,7 +170,11 @@ fn render_page(data: SessionPageData) -> impl IntoView {
     let end_item = unrecorded_end_item(&session, &timeline, moment);
     let refusals = [form::state_for::<RevokeSession>(), form::state_for::<FinishFollowUp>()];
     let review_live_key = if session.can_review { "review" } else { "" };
-    let review = view! { <div id="session-review" data-live=review_live_key><SessionReviewCard session=session.clone() owners moment /></div> };
+    let review = view! {
+        <div id="session-review" data-live=review_live_key data-live-unsaid=format!("#{UNSENT_REVIEW_ID}")>
+            <SessionReviewCard session=session.clone() owners moment />
+        </div>
+    };
     // The review form needs room, so it goes in the main column.
     let (wide, beside) = if session.can_review { (Some(review), None) } else { (None, Some(review)) };
     view! {
@@ -347,6 +351,7 @@ fn SessionReviewCard(session: SessionView, owners: Vec<FollowUpOwner>, moment: M
             let follow_ups = review.follow_ups.clone();
             view! {
                 <div class="grid gap-3">
+                    <UnsentReview />
                     <Notice tone title=verdict><p>{t!(break_glass_session.reviewed_by, name = reveal_hidden(&review.by.name).0)} {moment.full_and_relative(review.at)}</p></Notice>
                     <div class="quote"><Markdown text=review.account /></div>
                     {if follow_ups.is_empty() {

@@ -113,6 +113,7 @@ mod m0093_content_digests;
 mod m0094_plans_of_any_token;
 mod m0095_database_identity;
 mod m0096_rejected_artifacts;
+mod m0099_team_waits;
 mod postgres_faults;
 mod postgres_options;
 
@@ -221,6 +222,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0094_plans_of_any_token::Migration),
             Box::new(m0095_database_identity::Migration),
             Box::new(m0096_rejected_artifacts::Migration),
+            Box::new(m0099_team_waits::Migration),
         ]
     }
 }

@@ -30,7 +30,8 @@ pub struct InsightsView {
     pub steps: Vec<StepView>,
     /// The waiting times by policy, most requests first. At most 50.
     pub policies: Vec<GroupView>,
-    /// The waiting times by the reviewers' team. At most 50.
+    /// The waits for each team that was asked, from then until its first answer, or until the request stopped waiting.
+    /// `decided` and `decision` cover all those requests, and `firstReview` only the answered ones. At most 50.
     pub teams: Vec<GroupView>,
     /// The waiting times by project. At most 50.
     pub projects: Vec<GroupView>,

@@ -6,7 +6,7 @@ use governance::gate::Gate;
 use governance::ids::MemberId;
 use governance::reporting::insights::{Counts, FinishedWait, HistoryEvent, Period, WaitOutcome};
 use governance::request::{Basis, Verdict};
-use governance::samples::{ANA, API, BO, CY, EL, PLATFORM, SRE, noon, production_gate, roster};
+use governance::samples::{ANA, API, BO, CY, EL, noon, production_gate};
 
 /// An event as its offset in seconds after noon, its actor and its content.
 type TimedEvent = (i64, MemberId, EventDetail);
@@ -95,10 +95,9 @@ fn allowed_and_bypassed_requests_are_not_counted() {
 }
 
 #[test]
-fn a_request_counts_for_its_policies_its_project_and_the_teams_that_reviewed() {
+fn a_request_counts_for_its_policies_and_its_project() {
     let mut counts = Counts::default();
-    counts.add(&approved_request(EL, BO, 1_200), &roster());
-    assert_eq!(counts.teams.keys().copied().collect::<Vec<_>>(), [SRE, PLATFORM]);
+    counts.add(&approved_request(EL, BO, 1_200));
     assert_eq!(counts.policies[&production_gate().id].decision.count(), 1);
     assert!(counts.projects[&API].review.percentile(50).unwrap().abs_diff(1_200) < 40);
 }
@@ -106,7 +105,7 @@ fn a_request_counts_for_its_policies_its_project_and_the_teams_that_reviewed() {
 #[test]
 fn counts_round_trip_through_json() {
     let mut counts = Counts::default();
-    counts.add(&approved_request(EL, BO, 5), &roster());
+    counts.add(&approved_request(EL, BO, 5));
     let text = serde_json::to_string(&counts).unwrap();
     assert_eq!(serde_json::from_str::<Counts>(&text).unwrap(), counts);
     assert_eq!(serde_json::from_str::<Counts>("{}").unwrap(), Counts::default());
@@ -116,10 +115,10 @@ fn counts_round_trip_through_json() {
 fn mutual_approvers_and_very_quick_approvals_are_flagged() {
     let mut counts = Counts::default();
     for _ in 0..3 {
-        counts.add(&approved_request(ANA, BO, 4), &roster());
-        counts.add(&approved_request(BO, ANA, 400), &roster());
+        counts.add(&approved_request(ANA, BO, 4));
+        counts.add(&approved_request(BO, ANA, 400));
         // Cy approves for El, but El never approves for Cy.
-        counts.add(&approved_request(EL, CY, 400), &roster());
+        counts.add(&approved_request(EL, CY, 400));
     }
     let quick: Vec<_> = counts.quick_approvers().iter().map(|one| (one.member, one.quick, one.approvals)).collect();
     assert_eq!(quick, [(BO, 3, 3)]);
@@ -127,7 +126,7 @@ fn mutual_approvers_and_very_quick_approvals_are_flagged() {
     assert_eq!(pairs.len(), 1);
     assert_eq!(pairs[0].sides, [(ANA, 3, 3), (BO, 3, 3)]);
     // Once someone else approves for Ana too, the pair is no longer flagged.
-    counts.add(&approved_request(ANA, CY, 400), &roster());
+    counts.add(&approved_request(ANA, CY, 400));
     assert!(counts.mutual_approvers().is_empty());
 }
 

@@ -9,8 +9,7 @@ pub struct Model {
     pub organization_id: Uuid,
     /// The sequence number of the last event that was counted.
     pub sequence: i64,
-    /// The sequence number up to which `insight_requests` also lists expired requests and requester-approver pairs.
-    /// Lags behind `sequence` if an older release counted events, before or during an upgrade.
+    /// Only release 0.8.0 reads it. A high value keeps its processes from counting during an upgrade.
     pub listed: i64,
 }
 

@@ -17,7 +17,7 @@ use governance::wire::{Page, Ref};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RequestSegment {
     Policy(TemplateId),
-    /// Requests that members of the team reviewed.
+    /// Requests for which the team was asked.
     Team(TeamId),
     Project(ProjectId),
     /// Requests that this member approved within seconds.

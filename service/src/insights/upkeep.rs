@@ -1,8 +1,10 @@
 //! Aggregates decided requests from the audit logs of all organizations. A worker runs it every few seconds. After an
 //! upgrade, it starts from the oldest event.
 
+use crate::store::Reader;
 use crate::store::organization::facts;
 use crate::store::requests::insights::counting::{self, EventRange};
+use crate::store::requests::{self, request_history};
 use crate::{Error, System};
 use governance::ids::RequestId;
 use governance::reporting::insights::FinishedWait;
@@ -39,17 +41,26 @@ pub async fn run(system: &System) -> Result<bool, Error> {
 
 async fn count_batch(system: &System, batch: EventRange) -> Result<(), Error> {
     // Load in a read transaction first, so that writers don't wait for these queries.
-    let (ended, zone, roster) = {
-        let tx = system.store.read().await?;
-        let zone = facts::settings(&tx, batch.organization).await?.timezone;
-        (counting::load_finished_waits(&tx, batch).await?, zone, facts::roster(&tx, batch.organization).await?)
-    };
+    let tx = system.store.read().await?;
+    let facts = facts::load(&tx, batch.organization).await?;
+    let ended = counting::load_finished_waits(&tx, batch).await?;
+    let ids = Vec::from_iter(ended.iter().map(|(id, _)| *id));
+    let histories = request_history::load(&tx, batch.organization, &ids).await?;
+    let reader = Reader::system(batch.organization);
+    let requests = requests::read_many(&tx, reader, ids.iter().map(|id| id.0).collect(), system.now()).await?;
+    let requests = BTreeMap::from_iter(requests.iter().map(|request| (request.id, request)));
+    drop(tx);
+
     let mut by_day: BTreeMap<_, Vec<(RequestId, FinishedWait)>> = BTreeMap::new();
-    for (id, ended) in ended {
-        by_day.entry(ended.at.with_timezone(&zone).date_naive()).or_default().push((id, ended));
+    for (id, mut ended) in ended {
+        if let Some(request) = requests.get(&id) {
+            let snapshot = histories.get(&id).and_then(|history| history.snapshot.as_ref());
+            ended = ended.with_teams(request, snapshot, &facts.roster);
+        }
+        by_day.entry(ended.at.with_timezone(&facts.settings.timezone).date_naive()).or_default().push((id, ended));
     }
     let tx = system.store.write().await?;
-    if counting::count_range(&tx, batch, &by_day, &roster).await? {
+    if counting::count_range(&tx, batch, &by_day).await? {
         tx.commit().await?;
     }
     Ok(())

@@ -12,13 +12,11 @@ use governance::samples::{noon, production_gate_body};
 use governance::wire::insights::InsightsView;
 use governance::wire::policies::BindBody;
 use governance::wire::requests::ReviewBody;
-use sea_orm::{ColumnTrait, ConnectionTrait, DatabaseBackend, EntityTrait, QueryFilter, QueryTrait, Set};
+use sea_orm::{ConnectionTrait, DatabaseBackend, EntityTrait, QueryTrait, Set};
 use service::insights::{self, NamedSegment, RequestFilter, RequestSegment, upkeep};
 use service::page::PageRequest;
 use service::store::entities::insight_requests;
-use service::store::requests::insights::{
-    MetricCursor, MetricRequestFilter, expired_metric_id, pair_metric_id, select_requests,
-};
+use service::store::requests::insights::{MetricCursor, MetricRequestFilter, select_requests};
 use service::{Caller, bindings, policies, requests};
 use uuid::Uuid;
 
@@ -164,7 +162,7 @@ async fn insights_find_quick_approvers_and_pairs_and_list_quick_approvals() {
 }
 
 #[tokio::test]
-async fn expired_requests_and_requester_approver_pairs_are_listed_even_after_an_upgrade() {
+async fn expired_requests_and_requester_approver_pairs_are_listed() {
     let (world, cast) = world_with_policy().await;
     let (ana, bo) = (cast.ana.member, cast.bo.member);
     let expired = open_deployment(&world, &cast.el).await;
@@ -186,18 +184,6 @@ async fn expired_requests_and_requester_approver_pairs_are_listed_even_after_an_
     assert!(listed(RequestSegment::Expired, first, first).await.is_empty());
     assert_eq!((listed(pair, None, None).await.len(), listed(pair, first, None).await.len()), (1, 2));
     assert!(listed(RequestSegment::Pair { requester: bo, approver: ana }, first, None).await.is_empty());
-
-    // Simulate an earlier release, which counted the requests but stored no rows for expiries or pairs.
-    let before = monthly_insights(&world, &cast.di).await;
-    let tx = world.system.store.write().await.unwrap();
-    let added = insight_requests::Column::PartId.is_in([expired_metric_id(), pair_metric_id(ana, bo)]);
-    insight_requests::Entity::delete_many().filter(added).exec(&*tx).await.unwrap();
-    tx.commit().await.unwrap();
-    world.migrate_again_since("m0043_insight_lists").await;
-    assert!(upkeep::run(&world.system).await.unwrap());
-    assert_eq!(listed(RequestSegment::Expired, first, None).await, [expired]);
-    assert_eq!(listed(pair, first, None).await.len(), 2);
-    assert_eq!(monthly_insights(&world, &cast.di).await, before, "nothing counts twice");
 }
 
 #[tokio::test]

@@ -228,6 +228,6 @@ mod tests {
         let pair = NamedSegment::Pair { requester: "Ana".into(), approver: "Bo".into() };
         assert_eq!(describe(Some(&pair), None, span), "1 Dec 2026 to 7 Dec 2026, requested by Ana and approved by Bo");
         let team = NamedSegment::Team("SRE".into());
-        assert_eq!(describe(Some(&team), None, span), "1 Dec 2026 to 7 Dec 2026, reviewed by members of SRE");
+        assert_eq!(describe(Some(&team), None, span), "1 Dec 2026 to 7 Dec 2026, for which SRE was asked");
     }
 }

@@ -159,7 +159,7 @@ fn wait_time_cards(view: &InsightsView, span: Span) -> AnyView {
     let teams = (!teams.is_empty()).then(|| {
         view! {
             <Card title=t!(insights.by_team) description=t!(insights.by_team_description) flush=true>
-                <GroupTable name=t!(insights.team_column) groups=teams />
+                <GroupTable name=t!(insights.team_column) groups=teams of_teams=true />
             </Card>
         }
     });

@@ -3,10 +3,9 @@
 use super::history::{FinishedWait, WaitOutcome};
 use super::{Histogram, QUICK_SECONDS};
 use crate::ids::{MemberId, ProjectId, TeamId, TemplateId};
-use crate::organization::people::Roster;
 use crate::support::state::Verdict;
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The maximum number of requester-approver pairs stored per day. Pairs with the most approvals are kept.
 const MAX_PAIRS_PER_DAY: usize = 300;
@@ -60,7 +59,7 @@ pub struct Counts {
     pub all: Waits,
     pub projects: BTreeMap<ProjectId, Waits>,
     pub policies: BTreeMap<TemplateId, Waits>,
-    /// The waiting times, grouped by the reviewers' teams.
+    /// The waits for each team. `review` has those that it answered, and `decision` has all.
     pub teams: BTreeMap<TeamId, Waits>,
     pub people: BTreeMap<MemberId, MemberCounts>,
     /// For each requester, how many of their requests each approver approved.
@@ -84,8 +83,15 @@ pub struct MutualApprovers {
 
 impl Counts {
     /// Adds a finished request to the statistics.
-    pub fn add(&mut self, ended: &FinishedWait, roster: &Roster) {
+    pub fn add(&mut self, ended: &FinishedWait) {
         *self.ends.entry(ended.end).or_default() += 1;
+        for (team, wait) in &ended.teams {
+            let waits = self.teams.entry(*team).or_default();
+            waits.decision.add(wait.seconds);
+            if wait.has_answered {
+                waits.review.add(wait.seconds);
+            }
+        }
         if !ended.end.is_decision() {
             return;
         }
@@ -95,9 +101,6 @@ impl Counts {
         }
         for policy in &ended.policies {
             self.policies.entry(*policy).or_default().add(ended);
-        }
-        for team in teams(ended, roster) {
-            self.teams.entry(team).or_default().add(ended);
         }
         if ended.end == WaitOutcome::Approved {
             self.add_people(ended);
@@ -195,12 +198,6 @@ impl Counts {
         found.sort_by_key(|pair| std::cmp::Reverse(pair.sides.iter().map(|(.., approved)| approved).sum::<u64>()));
         found
     }
-}
-
-/// Returns the teams whose members reviewed the request.
-pub fn teams(ended: &FinishedWait, roster: &Roster) -> BTreeSet<TeamId> {
-    let reviewers = ended.reviews.keys().filter_map(|member| roster.member(*member));
-    reviewers.flat_map(|member| member.teams.iter().copied()).collect()
 }
 
 /// Returns the approvers other than the requester, each with the seconds from opening to their approval.

@@ -1,18 +1,20 @@
 //! Derives how a request's wait for approval ended from the request's events.
 
+use super::teams::TeamWait;
 use crate::Timestamp;
 use crate::event::{EventDetail, EventKind};
 use crate::gate::Gate;
-use crate::ids::{MemberId, ProjectId, TemplateId};
+use crate::ids::{MemberId, ProjectId, TeamId, TemplateId};
 use crate::support::state::{Basis, Verdict};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The event kinds that [`FinishedWait::from_events`] needs.
-pub const HISTORY_EVENT_KINDS: [EventKind; 7] = [
+pub const HISTORY_EVENT_KINDS: [EventKind; 8] = [
     EventKind::RequestOpened,
     EventKind::RequestReviewed,
     EventKind::ReviewRetracted,
+    EventKind::RequestCommented,
     EventKind::RequestApproved,
     EventKind::RequestRejected,
     EventKind::RequestCancelled,
@@ -71,6 +73,10 @@ pub struct FinishedWait {
     pub first_review: Option<u64>,
     /// The reviews that counted at the end, each with the seconds since the request was opened.
     pub reviews: BTreeMap<MemberId, (Verdict, u64)>,
+    /// Every review and every request for changes in order, with its seconds. A delegate answers for the absent member.
+    pub answers: Vec<(MemberId, u64)>,
+    /// Empty until [`Self::with_teams`] adds them.
+    pub teams: BTreeMap<TeamId, TeamWait>,
 }
 
 impl FinishedWait {
@@ -89,11 +95,18 @@ impl FinishedWait {
         let since = |at: Timestamp| u64::try_from((at - opened.at).num_seconds()).unwrap_or_default();
         let mut first_review = None;
         let mut reviews = BTreeMap::new();
+        let mut answers = Vec::new();
         for event in events {
             let end = match &event.detail {
-                EventDetail::RequestReviewed { verdict, .. } => {
+                EventDetail::RequestReviewed { verdict, on_behalf_of, .. } => {
+                    let member = on_behalf_of.as_ref().map(|member| member.id).or(event.by);
+                    answers.extend(member.map(|member| (member, since(event.at))));
                     first_review = first_review.or(Some(since(event.at)));
                     reviews.extend(event.by.map(|by| (by, (*verdict, since(event.at)))));
+                    continue;
+                }
+                EventDetail::RequestCommented { changes_requested: true, .. } => {
+                    answers.extend(event.by.map(|member| (member, since(event.at))));
                     continue;
                 }
                 EventDetail::ReviewRetracted => {
@@ -118,6 +131,8 @@ impl FinishedWait {
                 seconds: since(event.at),
                 first_review,
                 reviews,
+                answers,
+                teams: BTreeMap::new(),
             });
         }
         None

@@ -7,12 +7,12 @@ use crate::store::entities::insight_requests::{ActiveModel as RequestRow, Entity
 use crate::store::entities::{events, insight_days as days, insight_progress as progress, organizations};
 use crate::{Error, OrInternal};
 use chrono::NaiveDate;
+use governance::Timestamp;
 use governance::event::EventKind;
 use governance::ids::{MemberId, OrganizationId, ProjectId, RequestId};
 use governance::reporting::insights::{
-    Counts, FinishedWait, HISTORY_EVENT_KINDS, HistoryEvent, QUICK_SECONDS, WaitOutcome, approvals, teams,
+    Counts, FinishedWait, HISTORY_EVENT_KINDS, HistoryEvent, QUICK_SECONDS, WaitOutcome, approvals,
 };
-use governance::{Roster, Timestamp};
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Set};
 use std::collections::BTreeMap;
@@ -27,16 +27,12 @@ pub struct EventRange {
     pub organization: OrganizationId,
     pub after: i64,
     pub through: i64,
-    /// Whether an earlier release already counted these events, so that only the rows for expired requests and for
-    /// requester-approver pairs are missing.
-    pub backfill: bool,
 }
 
-/// Returns the next range to count for each organization that has uncounted events. Backfills come first.
+/// Returns the next range to count for each organization that has uncounted events.
 pub async fn next_ranges(tx: &Tx, max_events: i64) -> Result<Vec<EventRange>, Error> {
     let counted: Vec<progress::Model> = progress::Entity::find().all(&**tx).await?;
-    let counted: BTreeMap<Uuid, (i64, i64)> =
-        counted.into_iter().map(|row| (row.organization_id, (row.sequence, row.listed))).collect();
+    let counted = BTreeMap::from_iter(counted.into_iter().map(|row| (row.organization_id, row.sequence)));
     let newest: Vec<(Uuid, i64)> = organizations::Entity::find()
         .select_only()
         .columns([organizations::Column::Id, organizations::Column::EventSequence])
@@ -44,10 +40,9 @@ pub async fn next_ranges(tx: &Tx, max_events: i64) -> Result<Vec<EventRange>, Er
         .all(&**tx)
         .await?;
     let next_range = |(id, newest): (Uuid, i64)| {
-        let (sequence, after) = counted.get(&id).copied().unwrap_or_default();
-        let backfill = after < sequence;
-        let through = (after + max_events).min(if backfill { sequence } else { newest });
-        (after < through).then_some(EventRange { organization: OrganizationId(id), after, through, backfill })
+        let after = counted.get(&id).copied().unwrap_or_default();
+        let through = (after + max_events).min(newest);
+        (after < through).then_some(EventRange { organization: OrganizationId(id), after, through })
     };
     Ok(newest.into_iter().filter_map(next_range).collect())
 }
@@ -55,7 +50,7 @@ pub async fn next_ranges(tx: &Tx, max_events: i64) -> Result<Vec<EventRange>, Er
 /// Returns the sequence number up to which an organization's events are fully counted.
 pub async fn counted_through(tx: &Tx, organization: OrganizationId) -> Result<i64, Error> {
     let row = progress::Entity::find_by_id(organization.0).one(&**tx).await?;
-    Ok(row.map_or(0, |row| row.listed))
+    Ok(row.map_or(0, |row| row.sequence))
 }
 
 /// Returns the requests whose first wait for approval ended within the range, by a decision or otherwise.
@@ -108,24 +103,20 @@ pub async fn count_range(
     tx: &Tx,
     range: EventRange,
     by_day: &BTreeMap<NaiveDate, Vec<(RequestId, FinishedWait)>>,
-    roster: &Roster,
 ) -> Result<bool, Error> {
     let organization = range.organization.0;
     let start = progress::ActiveModel { organization_id: Set(organization), sequence: Set(0), listed: Set(0) };
     let keep_existing = OnConflict::column(progress::Column::OrganizationId).do_nothing().to_owned();
     progress::Entity::insert(start).on_conflict(keep_existing).exec_without_returning(&**tx).await?;
     let row = progress::Entity::find_by_id(organization).lock_exclusive().one(&**tx).await?;
-    let is_next = |row: &progress::Model| row.listed == range.after && (range.backfill || row.sequence == range.after);
-    let Some(row) = row.filter(is_next) else { return Ok(false) };
+    if row.is_none_or(|row| row.sequence != range.after) {
+        return Ok(false);
+    }
     for (day, ended) in by_day {
-        if !range.backfill {
-            count_day(tx, range.organization, *day, ended, roster).await?;
-        }
-        insert_expired_and_pair_rows(tx, range.organization, *day, ended).await?;
+        count_day(tx, range.organization, *day, ended).await?;
     }
     progress::Entity::update_many()
-        .col_expr(progress::Column::Sequence, Expr::value(row.sequence.max(range.through)))
-        .col_expr(progress::Column::Listed, Expr::value(range.through))
+        .col_expr(progress::Column::Sequence, Expr::value(range.through))
         .filter(progress::Column::OrganizationId.eq(organization))
         .exec(&**tx)
         .await?;
@@ -137,16 +128,13 @@ async fn count_day(
     organization: OrganizationId,
     day: NaiveDate,
     ended: &[(RequestId, FinishedWait)],
-    roster: &Roster,
 ) -> Result<(), Error> {
     let row = days::Entity::find_by_id((organization.0, day)).one(&**tx).await?;
     let mut counts: Counts = row.map(|row| json::deserialize(&row.counts)).transpose()?.unwrap_or_default();
     let mut rows = Vec::new();
     for (id, ended) in ended {
-        counts.add(ended, roster);
-        if ended.end.is_decision() {
-            rows.extend(metric_rows(organization, day, *id, ended, roster)?);
-        }
+        counts.add(ended);
+        rows.extend(metric_rows(organization, day, *id, ended)?);
     }
     counts.truncate_pairs();
     let row = days::ActiveModel {
@@ -164,52 +152,40 @@ async fn count_day(
     Ok(())
 }
 
-/// Builds one row for each metric that a decided request counts towards, so that users can list a metric's requests.
+/// Builds one row for each metric that a request counts towards, so that users can list a metric's requests.
 fn metric_rows(
     organization: OrganizationId,
     day: NaiveDate,
     id: RequestId,
     ended: &FinishedWait,
-    roster: &Roster,
 ) -> Result<Vec<RequestRow>, Error> {
-    let row =
-        |metric_id: Uuid, review: Option<u64>| request_row(organization, metric_id, day, id, review, ended.seconds);
-    let mut metric_ids = vec![organization.0];
-    metric_ids.extend(ended.project.map(|id| id.0));
-    metric_ids.extend(ended.policies.iter().map(|id| id.0));
-    metric_ids.extend(teams(ended, roster).into_iter().map(|id| id.0));
-    let quick = approvals(ended).filter(|(_, seconds)| ended.end == WaitOutcome::Approved && *seconds <= QUICK_SECONDS);
-    let quick = quick.map(|(member, seconds)| row(member.0, Some(seconds)));
-    metric_ids.into_iter().map(|metric_id| row(metric_id, ended.first_review)).chain(quick).collect()
-}
+    let mut metric_ids = Vec::new();
+    if ended.end.is_decision() {
+        metric_ids.push(organization.0);
+        metric_ids.extend(ended.project.map(|id| id.0));
+        metric_ids.extend(ended.policies.iter().map(|id| id.0));
+    }
+    if ended.end == WaitOutcome::Expired {
+        metric_ids.push(expired_metric_id());
+    }
 
-/// Inserts the rows that list requests as expired, or under a requester-approver pair. Keeps existing rows.
-async fn insert_expired_and_pair_rows(
-    tx: &Tx,
-    organization: OrganizationId,
-    day: NaiveDate,
-    ended: &[(RequestId, FinishedWait)],
-) -> Result<(), Error> {
-    use crate::store::entities::insight_requests::Column as C;
-    let mut rows = Vec::new();
-    for (id, ended) in ended {
-        let metric_ids: Vec<Uuid> = match (ended.end, ended.requester) {
-            (WaitOutcome::Expired, _) => vec![expired_metric_id()],
-            (WaitOutcome::Approved, Some(requester)) => {
-                approvals(ended).map(|(approver, _)| pair_metric_id(requester, approver)).collect()
+    // These have a time of their own in place of the first review's.
+    let mut reviews =
+        Vec::from_iter(ended.teams.iter().map(|(team, wait)| (team.0, wait.has_answered.then_some(wait.seconds))));
+    if ended.end == WaitOutcome::Approved {
+        for (approver, seconds) in approvals(ended) {
+            metric_ids.extend(ended.requester.map(|requester| pair_metric_id(requester, approver)));
+            if seconds <= QUICK_SECONDS {
+                reviews.push((approver.0, Some(seconds)));
             }
-            _ => Vec::new(),
-        };
-        for metric_id in metric_ids {
-            rows.push(request_row(organization, metric_id, day, *id, ended.first_review, ended.seconds)?);
         }
     }
-    for rows in batches(&rows) {
-        let keep_existing =
-            OnConflict::columns([C::OrganizationId, C::PartId, C::Day, C::RequestId]).do_nothing().to_owned();
-        Requests::insert_many(rows.to_vec()).on_conflict(keep_existing).exec_without_returning(&**tx).await?;
-    }
-    Ok(())
+
+    reviews.extend(metric_ids.into_iter().map(|metric_id| (metric_id, ended.first_review)));
+    reviews
+        .into_iter()
+        .map(|(metric_id, review)| request_row(organization, metric_id, day, id, review, ended.seconds))
+        .collect()
 }
 
 fn request_row(

@@ -113,6 +113,9 @@ macro_rules! event_details {
 
         impl EventDetail {
             pub(crate) fn from_detail(kind: EventKind, detail: &serde_json::Value) -> serde_json::Result<Self> {
+                // A kind can have got its first field since the event was stored.
+                let no_fields = serde_json::Value::Object(serde_json::Map::new());
+                let detail = if detail.is_null() { &no_fields } else { detail };
                 Ok(match kind {
                     $(EventKind::$variant => {
                         $(
@@ -332,20 +335,33 @@ event_details! {
     ActionArchived = "action.archived", t!(event_titles.action_archived);
     ActionRestored = "action.restored", t!(event_titles.action_restored);
     ProjectCreated = "project.created", t!(event_titles.project_created);
-    ProjectChanged = "project.changed", t!(event_titles.project_changed);
+    ProjectChanged = "project.changed", t!(event_titles.project_changed), {
+        /// Empty in events from earlier versions, as for an environment, a cluster and an invitation.
+        #[serde(default, skip_serializing_if = "String::is_empty")]
+        change: String,
+    };
     ProjectDeleted = "project.deleted", t!(event_titles.project_deleted);
     EnvironmentCreated = "environment.created", t!(event_titles.environment_created);
-    EnvironmentChanged = "environment.changed", t!(event_titles.environment_changed);
+    EnvironmentChanged = "environment.changed", t!(event_titles.environment_changed), {
+        #[serde(default, skip_serializing_if = "String::is_empty")]
+        change: String,
+    };
     EnvironmentLabelled = "environment.labels_changed", t!(event_titles.environment_labelled), { change: String };
     EnvironmentDeleted = "environment.deleted", t!(event_titles.environment_deleted);
     EnvironmentFrozen = "environment.frozen", t!(event_titles.environment_frozen), { reason: String };
     EnvironmentUnfrozen = "environment.unfrozen", t!(event_titles.environment_unfrozen);
     ClusterCreated = "cluster.created", t!(event_titles.cluster_created);
-    ClusterChanged = "cluster.changed", t!(event_titles.cluster_changed);
+    ClusterChanged = "cluster.changed", t!(event_titles.cluster_changed), {
+        #[serde(default, skip_serializing_if = "String::is_empty")]
+        change: String,
+    };
     ClusterLabelled = "cluster.labels_changed", t!(event_titles.cluster_labelled), { change: String };
     ClusterGateChanged = "cluster.gate_changed", t!(event_titles.cluster_gate_changed), { change: String };
     ClusterDeleted = "cluster.deleted", t!(event_titles.cluster_deleted);
-    MemberInvited = "member.invited", t!(event_titles.member_invited);
+    MemberInvited = "member.invited", t!(event_titles.member_invited), {
+        #[serde(default, skip_serializing_if = "String::is_empty")]
+        change: String,
+    };
     InvitationRevoked = "member.invitation_revoked", t!(event_titles.invitation_revoked);
     MemberJoined = "member.joined", t!(event_titles.member_joined);
     MemberChanged = "member.changed", t!(event_titles.member_changed), { change: String };
@@ -483,6 +499,10 @@ impl EventDetail {
 impl EventKind {
     pub const fn is_delegation_event(self) -> bool {
         matches!(self, Self::DelegationCreated | Self::DelegationStarted | Self::DelegationEnded)
+    }
+
+    pub const fn is_resource_edit(self) -> bool {
+        matches!(self, Self::ProjectChanged | Self::EnvironmentChanged | Self::ClusterChanged)
     }
 
     /// Returns the state, other than pending, that this kind of event moves a request into, if any.

@@ -18,7 +18,10 @@ pub use quiet::QuietHours;
 pub use quoting::{has_comment, to_plain_text};
 pub use report_use::ReportUse;
 pub(crate) use sentence::describe_bypass;
+#[cfg(feature = "report")]
+pub(crate) use sentence::describe_freezes;
 pub use sentence::frozen_environment;
+pub(crate) use sentence::name_actions;
 
 use crate::Timestamp;
 use crate::ids::{BreakGlassSessionId, MemberId, RequestId};

@@ -3,6 +3,7 @@
 use super::ReportUse;
 use super::{DelegationRef, EventDetail, MemberRef, PolicyRef, TriggerRef};
 use crate::gate::Gate;
+use crate::organization::action::{Action, Actions};
 use crate::organization::factor::Factor;
 use crate::organization::people::summarize_names;
 use crate::policy::Mode;
@@ -15,6 +16,11 @@ impl EventDetail {
     /// Describes what the actor did: "approved", "requested approval". The event's subject is shown separately. The
     /// text is rendered on display and never stored, so its wording can change.
     pub fn sentence(&self) -> String {
+        self.sentence_with(&Actions::default())
+    }
+
+    /// Like [`Self::sentence`], with the names of your own actions in place of their keys.
+    pub fn sentence_with(&self, known: &Actions) -> String {
         let fixed = match self {
             Self::RequestOpened {
                 gate, policies, resubmission_of, triggered_by, options, observed_schedules, ..
@@ -113,8 +119,7 @@ impl EventDetail {
             }
             Self::RequestFailed { .. } => t!(events.failed),
             Self::BreakGlassStarted { scope, actions, .. } => {
-                let actions = actions.iter().map(|action| action.key()).collect::<Vec<_>>().join(", ");
-                return t!(events.break_glass_started, actions, scope);
+                return t!(events.break_glass_started, actions = name_actions(actions.iter().copied(), known), scope);
             }
             Self::BreakGlassBypassed { policies, freezes, .. } => return describe_bypass(policies, freezes),
             Self::BreakGlassRevoked { seconds, .. } => {
@@ -143,28 +148,30 @@ impl EventDetail {
             Self::PolicyCreated { .. } => t!(events.policy_created),
             Self::PolicyChanged { version } => return t!(events.policy_changed, version),
             Self::PolicyArchived => t!(events.policy_archived),
-            Self::BindingCreated { place, mode } => {
-                return t!(events.binding_created, place, mode = mode_in_words(*mode));
-            }
-            Self::BindingChanged { place, mode } => {
-                return t!(events.binding_changed, place, mode = mode_in_words(*mode));
-            }
+            Self::BindingCreated { place, mode: Mode::Enforce } => return t!(events.binding_created, place),
+            Self::BindingCreated { place, mode: Mode::Observe } => return t!(events.binding_created_to_test, place),
+            Self::BindingChanged { place, mode: Mode::Enforce } => return t!(events.binding_enforced, place),
+            Self::BindingChanged { place, mode: Mode::Observe } => return t!(events.binding_in_test_mode, place),
             Self::BindingRemoved { place, .. } => return t!(events.binding_removed, place),
             Self::ProjectCreated => t!(events.project_created),
-            Self::ProjectChanged => t!(events.project_changed),
+            Self::ProjectChanged { change } if change.is_empty() => t!(events.project_changed),
             Self::ProjectDeleted => t!(events.project_deleted),
             Self::EnvironmentCreated => t!(events.environment_created),
-            Self::EnvironmentChanged => t!(events.environment_changed),
+            Self::EnvironmentChanged { change } if change.is_empty() => t!(events.environment_changed),
             Self::EnvironmentDeleted => t!(events.environment_deleted),
             Self::EnvironmentFrozen { .. } => t!(events.environment_frozen),
             Self::EnvironmentUnfrozen => t!(events.environment_unfrozen),
             Self::ClusterCreated => t!(events.cluster_created),
-            Self::ClusterChanged => t!(events.cluster_changed),
+            Self::ClusterChanged { change } if change.is_empty() => t!(events.cluster_changed),
             Self::ClusterDeleted => t!(events.cluster_deleted),
-            Self::MemberInvited => t!(events.member_invited),
+            Self::MemberInvited { change } if change.is_empty() => t!(events.member_invited),
             Self::InvitationRevoked => t!(events.invitation_revoked),
             Self::MemberJoined => t!(events.member_joined),
-            Self::EnvironmentLabelled { change }
+            Self::ProjectChanged { change }
+            | Self::EnvironmentChanged { change }
+            | Self::ClusterChanged { change }
+            | Self::MemberInvited { change }
+            | Self::EnvironmentLabelled { change }
             | Self::ClusterLabelled { change }
             | Self::ClusterGateChanged { change }
             | Self::MemberChanged { change }
@@ -239,8 +246,8 @@ impl EventDetail {
                 return describe_rotation(t!(events.secret_of_webhook), *previous_hours);
             }
             Self::ExecutorCreated { host, actions } => {
-                let what =
-                    if actions.is_empty() { t!(events.all_approved_requests).to_owned() } else { actions.join(", ") };
+                let names = name_actions(actions.iter().filter_map(|key| key.parse().ok()), known);
+                let what = if actions.is_empty() { t!(events.all_approved_requests).to_owned() } else { names };
                 return t!(events.executor_created, host, actions = what);
             }
             Self::ExecutorDeleted => t!(events.executor_deleted),
@@ -377,11 +384,29 @@ pub(crate) fn describe_bypass<'a>(
 ) -> String {
     let policies =
         policies.into_iter().map(|policy| t!(events.skipped_policy, policy = policy.name, version = policy.version));
-    let freezes = freezes.into_iter().map(|freeze| match frozen_environment(freeze) {
-        Some((environment, _)) => t!(events.skipped_freeze, environment),
-        None => freeze.clone(),
-    });
+    let freezes = freezes.into_iter().map(|freeze| describe_freeze(freeze));
     t!(events.skipped, checks = policies.chain(freezes).collect::<Vec<_>>().join(", "))
+}
+
+/// Lists the freezes and other waits that break-glass skipped.
+#[cfg(feature = "report")]
+pub(crate) fn describe_freezes(freezes: &[String]) -> String {
+    if freezes.is_empty() {
+        return t!(events.skipped_wait).to_owned();
+    }
+    // Both the request's approval and its claim can skip one.
+    let distinct = std::collections::BTreeSet::from_iter(freezes.iter().map(|freeze| describe_freeze(freeze)));
+    Vec::from_iter(distinct).join(", ")
+}
+
+fn describe_freeze(freeze: &str) -> String {
+    frozen_environment(freeze)
+        .map_or_else(|| freeze.to_owned(), |(environment, _)| t!(events.skipped_freeze, environment))
+}
+
+/// Names actions as pages do: "Deploy, Cluster Sync".
+pub(crate) fn name_actions(actions: impl Iterator<Item = Action>, known: &Actions) -> String {
+    Vec::from_iter(actions.map(|action| known.short_name(action))).join(", ")
 }
 
 /// Splits a freeze message ("production is frozen: Quarter end") into the environment and the reason.
@@ -394,11 +419,4 @@ pub fn frozen_environment(skipped: &str) -> Option<(&str, Option<&str>)> {
 /// Joins the violations' messages into one line.
 pub(super) fn join_violations(violations: &[Violation]) -> String {
     violations.iter().map(|violation| violation.message.as_str()).collect::<Vec<_>>().join("; ")
-}
-
-const fn mode_in_words(mode: Mode) -> &'static str {
-    match mode {
-        Mode::Enforce => mode.word(),
-        Mode::Observe => t!(events.test_mode),
-    }
 }

@@ -2,6 +2,7 @@
 
 mod cluster_gate;
 mod deleted;
+mod edits;
 mod environment_names;
 mod gate_json;
 mod labels;

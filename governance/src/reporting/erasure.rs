@@ -47,8 +47,8 @@ const GENERATED_TEXT_FIELDS: [&str; 3] = ["change", "filter", "message"];
 const USER_TEXT_FIELDS: [&str; 9] =
     ["account", "because", "comment", "detail", "followUps", "justification", "note", "reason", "what"];
 
-/// The prefix of a code host username change: "set their name at GitHub to octocat".
-const ACCOUNT_CHANGE_PREFIX: &str = "set their name at ";
+/// The words before and after the code host in a change of a username: "set their name at GitHub to octocat".
+const ACCOUNT_CHANGES: [(&str, &str); 2] = [("set their name at ", " to "), ("removed their name at ", ", which was ")];
 
 /// The prefix of an email address change: "… from bo@example.com to robert@example.com".
 const EMAIL_CHANGE_PREFIX: &str = "changed the email address from ";
@@ -257,7 +257,7 @@ impl Person {
             return text;
         }
         let part = |part: &str| match parse_account_change(part) {
-            Some((host, _)) => format!("{ACCOUNT_CHANGE_PREFIX}{host} to {}", self.alias()),
+            Some((_, name)) => format!("{}{}", &part[..part.len() - name.len()], self.alias()),
             None => part.to_owned(),
         };
         text.split("; ").map(part).collect::<Vec<_>>().join("; ")
@@ -325,5 +325,5 @@ fn reference_id(reference: &Value) -> Option<MemberId> {
 
 /// Parses the code host and the username from a username change.
 fn parse_account_change(change: &str) -> Option<(&str, &str)> {
-    change.strip_prefix(ACCOUNT_CHANGE_PREFIX)?.split_once(" to ")
+    ACCOUNT_CHANGES.iter().find_map(|(before, after)| change.strip_prefix(before)?.split_once(after))
 }

@@ -85,7 +85,8 @@ fn update_describes_the_differences_and_is_refused_after_a_concurrent_edit() {
     };
     let after = after.check().unwrap();
     let change = "renamed the action from Terraform Apply to Apply; changed the verb from Terraform Apply on to Apply on; \
-                  changed the risk from high to critical; let it run during freezes; added a payload schema";
+                  changed the risk from high to critical; let it run during freezes; \
+                  added the payload schema {\"type\":\"object\"}";
     assert_eq!(update_action(&facts, &after), Ok(vec![EventDetail::ActionChanged { change: change.to_owned() }]));
     assert_eq!(update_action(&facts, &before), Ok(Vec::new()));
     let stale = apply_change(&facts, Change::ChangeAction { action: after, base: other.digest() }).unwrap_err();

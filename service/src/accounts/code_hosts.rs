@@ -49,10 +49,9 @@ pub async fn set(system: &System, caller: &Caller, body: &CodeHostNames) -> Resu
             members::set_code_host_name(&tx, former, host, None).await?;
         }
         members::set_code_host_name(&tx, caller.member, host, name.as_deref()).await?;
-        descriptions.push(match name {
-            Some(name) => t!(subjects.set_host_name, host = host.title(), name),
-            None => t!(accounts.removed_host_name, host = host.title()),
-        });
+        let old = roster.name_at(host, caller.member);
+        descriptions.extend(old.map(|name| t!(subjects.removed_host_name, host = host.title(), name)));
+        descriptions.extend(name.map(|name| t!(subjects.set_host_name, host = host.title(), name)));
     }
     if !descriptions.is_empty() {
         let detail = EventDetail::MemberChanged { change: descriptions.join("; ") };

@@ -98,8 +98,23 @@ pub(super) async fn insert(
     let about = AccountMailKind::Invitation { organization: caller.organization, id };
     account_mails::enqueue(tx, None, &invitation.email, &about, system.now()).await?;
     let subject = t!(subjects.invitation, email = invitation.email);
-    events::record(tx, system, caller, subject, EventDetail::MemberInvited).await?;
+    let change = describe_invitation(&invitation, &roster);
+    events::record(tx, system, caller, subject, EventDetail::MemberInvited { change }).await?;
     Ok(Invited { invitation: to_view(&invitation, &roster), url: invitation_url(system, &secret) })
+}
+
+fn describe_invitation(invitation: &Invitation, roster: &Roster) -> String {
+    let roles = Vec::from_iter(invitation.roles.iter().map(|id| roster.role_name(*id)));
+    let teams = Vec::from_iter(invitation.teams.iter().map(|id| roster.team_name(*id)));
+    let mut change = if roles.is_empty() {
+        t!(accounts.invited_without_role).to_owned()
+    } else {
+        t!(accounts.invited_as, roles = roles.join(", "))
+    };
+    if !teams.is_empty() {
+        change += &t!(accounts.invited_into, count = teams.len(), teams = teams.join(", "));
+    }
+    change
 }
 
 pub(super) async fn renew_link(

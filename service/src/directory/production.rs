@@ -74,11 +74,16 @@ pub async fn include(system: &System, caller: &Caller, targets: &ProductionTarge
     for environment in &environments {
         tx.evidence().set_attributes(Place::Environment(environment.id), &changed);
         let about = EventSubject::for_environment(environment, &resources);
-        events::record(&tx, system, caller, about, EventDetail::EnvironmentChanged).await?;
+        let change =
+            resources.environment(environment.id).and_then(|before| before.describe_edit(environment, &changed));
+        let detail = EventDetail::EnvironmentChanged { change: change.unwrap_or_default() };
+        events::record(&tx, system, caller, about, detail).await?;
     }
     for cluster in &clusters {
         tx.evidence().set_attributes(Place::Cluster(cluster.id), &changed);
-        events::record(&tx, system, caller, EventSubject::for_cluster(cluster), EventDetail::ClusterChanged).await?;
+        let change = resources.cluster(cluster.id).and_then(|before| before.describe_edit(cluster));
+        let detail = EventDetail::ClusterChanged { change: change.unwrap_or_default() };
+        events::record(&tx, system, caller, EventSubject::for_cluster(cluster), detail).await?;
     }
     tx.commit().await
 }

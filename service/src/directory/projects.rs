@@ -99,11 +99,12 @@ pub async fn update(system: &System, caller: &Caller, id: ProjectId, body: Proje
     let after = validate(id, &body, &resources)?;
     let place = Place::Project(id);
     let changed = resources.clone().with_project(after.clone());
-    if after != *before {
+    if let Some(change) = before.describe_edit(&after) {
         name_reuse::check_policies_preserved(&tx, caller.organization, place, &resources, &changed).await?;
         resources::update_project(&tx, &after).await?;
         name_reuse::store_former_names(&tx, system, caller.organization, place, &resources, &changed).await?;
-        events::record(&tx, system, caller, EventSubject::for_project(&after), EventDetail::ProjectChanged).await?;
+        events::record(&tx, system, caller, EventSubject::for_project(&after), EventDetail::ProjectChanged { change })
+            .await?;
     }
     tx.commit().await?;
     Ok(views::project_view(&after, &changed))

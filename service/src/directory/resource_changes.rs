@@ -120,8 +120,8 @@ impl Writer<'_> {
         self.store_former_names(place).await?;
 
         let about = EventSubject::for_environment(after, &self.after);
-        if *before != (Environment { labels: before.labels.clone(), freeze: before.freeze.clone(), ..after.clone() }) {
-            author.record(tx, about.clone(), EventDetail::EnvironmentChanged).await?;
+        if let Some(change) = before.describe_edit(after, &self.after) {
+            author.record(tx, about.clone(), EventDetail::EnvironmentChanged { change }).await?;
         }
         if let Some(change) = labels::changes(&before.labels, &after.labels) {
             author.record(tx, about, EventDetail::EnvironmentLabelled { change }).await?;
@@ -150,11 +150,10 @@ impl Writer<'_> {
         }
 
         // New labels follow with their own event.
-        let renamed = Cluster { labels: before.labels.clone(), gate: before.gate.clone(), ..after.clone() };
-        if renamed != *before {
-            resources::update_cluster(tx, &renamed).await?;
+        if let Some(change) = before.describe_edit(after) {
+            resources::update_cluster(tx, &Cluster { labels: before.labels.clone(), ..after.clone() }).await?;
             self.store_former_names(place).await?;
-            author.record(tx, about.clone(), EventDetail::ClusterChanged).await?;
+            author.record(tx, about.clone(), EventDetail::ClusterChanged { change }).await?;
         }
         if let Some(change) = relabelled {
             resources::update_cluster(tx, after).await?;

@@ -4,6 +4,7 @@ use super::{begin_write, view};
 use crate::store::audit::events;
 use crate::store::audit::events::EventSubject;
 use crate::store::outgoing::{executions, executors as store};
+use crate::webhooks::describe_new_url;
 use crate::{Caller, Error, System};
 use chrono::TimeDelta;
 use governance::event::EventDetail;
@@ -29,20 +30,19 @@ pub async fn change(
     let settings = ExecutorSettings::validate(body, resources.actions(), system.egress())?;
     let mut changes = Vec::new();
     if executor.url != settings.endpoint.as_str() {
-        // Record only the host, because the path can contain a secret and the audit log is permanent.
-        changes.push(t!(webhooks.changed_address, host = settings.endpoint.host()));
+        changes.push(describe_new_url(&executor.url, &settings.endpoint));
     }
     if executor.actions != settings.actions {
-        let actions = settings.actions.iter().map(|action| action.key()).collect::<Vec<_>>().join(", ");
-        changes.push(if actions.is_empty() {
-            t!(webhooks.runs_all).to_owned()
-        } else {
-            t!(webhooks.runs_actions, actions)
+        let [before, after] = [&executor.actions, &settings.actions].map(|actions| {
+            let names = Vec::from_iter(actions.iter().map(|action| resources.actions().short_name(*action)));
+            if names.is_empty() { t!(webhooks.all_requests).to_owned() } else { names.join(", ") }
         });
+        changes.push(t!(webhooks.changed_actions, before, after));
     }
     if executor.limit_minutes != settings.limit_minutes {
-        let limit = length_in_words(TimeDelta::minutes(settings.limit_minutes.into()));
-        changes.push(t!(webhooks.changed_limit, limit));
+        let [before, after] = [executor.limit_minutes, settings.limit_minutes]
+            .map(|minutes| length_in_words(TimeDelta::minutes(minutes.into())));
+        changes.push(t!(webhooks.changed_limit, before, after));
     }
     if executor.enabled != settings.enabled {
         changes.push(if settings.enabled { t!(webhooks.turned_on) } else { t!(webhooks.turned_off) }.to_owned());

@@ -17,7 +17,8 @@ pub async fn remove_token(system: &System, caller: &Caller, issuer: &str) -> Res
     let found = list_tokens::find(&tx, caller.organization, issuer).await?;
     let view = found.filter(|view| view.account.is_some()).ok_or(Error::NotFound(t!(reruns.token)))?;
     code_host_tokens::delete(&tx, caller.organization, &view.issuer).await?;
-    let change = t!(reruns.removed, url = view.api_url);
+    let change =
+        t!(reruns.removed, host = view.host.api_host(&view.issuer), account = view.account.unwrap_or_default());
     record_token_change(&tx, caller.organization, caller.actor(), TokenChange::Removed, change, system.now()).await?;
     tx.commit().await
 }

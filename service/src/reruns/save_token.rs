@@ -31,12 +31,16 @@ pub async fn save_token(
     let account = system.code_hosts()?.identify(&access).await.map_err(|error| explain(&access, error))?;
 
     let tx = system.store.write_as(caller).await?;
-    find_issuer(&tx, caller, &issuer).await?;
+    let before = find_issuer(&tx, caller, &issuer).await?.account;
     // Countersign ignores the account as a job's starter, so a member who owns it could approve their own job.
     if let Some(member) = find_owner(host, &account, &facts::roster(&tx, caller.organization).await?) {
         return Err(Error::field("secret", t!(reruns.members_account, account = account.name, member = member.name)));
     }
-    let change = t!(reruns.saved, url = access.api_url, account = account.name);
+    let api_host = host.api_host(&issuer);
+    let change = match before {
+        Some(before) => t!(reruns.replaced, host = api_host, before, after = account.name),
+        None => t!(reruns.saved, host = api_host, account = account.name),
+    };
     let token = CodeHostToken {
         organization: caller.organization,
         host,

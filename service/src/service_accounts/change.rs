@@ -49,14 +49,13 @@ fn describe_changes(before: &ServiceAccountRecord, after: &ServiceAccountRecord,
         changes.push(t!(tokens.renamed_account, before = before.name, after = name));
     }
     if before.team != after.team {
-        changes.push(match after.team {
-            Some(team) => t!(tokens.put_team_in_charge, team = roster.team_name(team), name),
-            None => t!(tokens.removed_team, name),
-        });
+        changes.extend(before.team.map(|team| t!(tokens.removed_team, team = roster.team_name(team), name)));
+        changes.extend(after.team.map(|team| t!(tokens.put_team_in_charge, team = roster.team_name(team), name)));
     }
     if before.scopes != after.scopes {
-        let scopes: Vec<_> = after.scopes.iter().map(|scope| scope.key()).collect();
-        changes.push(t!(tokens.set_scopes, name, scopes = scopes.join(", ")));
+        let [before, after] =
+            [before, after].map(|account| Vec::from_iter(account.scopes.iter().map(|scope| scope.key())).join(", "));
+        changes.push(t!(tokens.changed_scopes, name, before, after));
     }
     if before.active != after.active {
         changes.push(if after.active {

@@ -62,13 +62,32 @@ pub async fn connect(system: &System, caller: &Caller, body: &ConnectBody) -> Re
     }
     connections::save(&tx, &connection).await?;
     queue_lookups(&tx, system, caller.organization).await?;
-    let workspace = &connection.bot.team_name;
-    let change = match body.transport {
-        SlackTransport::Socket => t!(slack.connected_by_socket, workspace),
-        SlackTransport::Http => t!(slack.connected_by_http, workspace),
-    };
-    record_change(&tx, system, caller, change).await?;
+    record_change(&tx, system, caller, describe_change(own.first(), &connection)).await?;
     tx.commit().await
+}
+
+/// Says of a secret only that it changed.
+fn describe_change(before: Option<&SlackConnection>, after: &SlackConnection) -> String {
+    let transport = |connection: &SlackConnection| match connection.transport {
+        SlackTransport::Socket => t!(slack.by_socket),
+        SlackTransport::Http => t!(slack.by_http),
+    };
+    let mut changes = vec![t!(slack.connected, workspace = after.bot.team_name, transport = transport(after))];
+    let Some(before) = before else { return changes.swap_remove(0) };
+
+    if !before.bot.is_same_as(&after.bot) {
+        changes.push(t!(slack.replaced_app, workspace = before.bot.team_name));
+    }
+    if before.transport != after.transport {
+        changes.push(t!(slack.changed_transport, before = transport(before), after = transport(after)));
+    }
+    if before.bot_token.expose_secret() != after.bot_token.expose_secret() {
+        changes.push(t!(slack.changed_bot_token).to_owned());
+    }
+    if before.secret.expose_secret() != after.secret.expose_secret() {
+        changes.push(t!(slack.changed_secret).to_owned());
+    }
+    changes.join("; ")
 }
 
 pub(super) async fn record_change(tx: &Tx, system: &System, caller: &Caller, change: String) -> Result<(), Error> {

@@ -1,6 +1,6 @@
 //! Updates a webhook.
 
-use super::{begin_authorized_write, build_view, describe_targets, event_subject, validate_body};
+use super::{begin_authorized_write, build_view, describe_new_url, event_subject, target_names, validate_body};
 use crate::store::audit::events;
 use crate::store::outgoing::webhooks::Webhook;
 use crate::store::outgoing::{deliveries, webhooks};
@@ -28,26 +28,27 @@ pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &Webh
         webhook.paused_until = None;
     }
     if webhook.url != settings.endpoint.as_str() {
-        // Record only the host, because the path can hold a secret and the audit log is permanent.
-        changes.push(t!(webhooks.changed_address, host = settings.endpoint.host()));
+        changes.push(describe_new_url(&webhook.url, &settings.endpoint));
     }
     if webhook.events != settings.events {
-        changes.push(t!(webhooks.changed_events, events = settings.events.patterns().join(", ")));
+        let [before, after] = [&webhook.events, &settings.events].map(|events| events.patterns().join(", "));
+        changes.push(t!(webhooks.changed_events, before, after));
     }
     if webhook.enabled != settings.enabled {
         changes.push(if settings.enabled { t!(webhooks.turned_on) } else { t!(webhooks.turned_off) }.to_owned());
     }
     if webhook.targets != targets {
+        let before = target_names(&tx, &webhook).await?.describe();
         webhook.targets = targets;
-        changes.push(describe_targets(&tx, &webhook).await?);
+        changes.push(t!(webhooks.changed_targets, before, after = target_names(&tx, &webhook).await?.describe()));
     }
     let version = settings.cdevents.unwrap_or(webhook.cdevents);
     if webhook.cdevents != version {
-        changes.push(t!(webhooks.changed_cdevents, version = version.key()));
+        changes.push(t!(webhooks.changed_cdevents, before = webhook.cdevents.key(), after = version.key()));
     }
     let chat = settings.chat.unwrap_or(webhook.chat);
     if webhook.chat != chat {
-        changes.push(t!(webhooks.changed_chat, program = chat.key()));
+        changes.push(t!(webhooks.changed_chat, before = webhook.chat.key(), after = chat.key()));
     }
     (webhook.cdevents, webhook.chat) = (version, chat);
     webhook.name = settings.name;

@@ -28,6 +28,7 @@ use crate::store::outgoing::webhooks;
 use crate::store::outgoing::webhooks::Webhook;
 use crate::{Caller, Error, System};
 use governance::{FieldErrors, Permission};
+use messages::outgoing::Endpoint;
 use messages::outgoing::{TargetFilter, TargetNames, WebhookSettings};
 use messages::webhooks::{WebhookBody, WebhookView};
 
@@ -90,7 +91,16 @@ async fn target_names(tx: &Tx, webhook: &Webhook) -> Result<TargetNames, Error> 
 }
 
 async fn describe_targets(tx: &Tx, webhook: &Webhook) -> Result<String, Error> {
-    Ok(t!(webhooks.changed_targets, targets = target_names(tx, webhook).await?.describe()))
+    Ok(t!(webhooks.set_targets, targets = target_names(tx, webhook).await?.describe()))
+}
+
+/// Names only the hosts, because a path can hold a secret, and the audit log is permanent.
+pub(crate) fn describe_new_url(before: &str, after: &Endpoint) -> String {
+    let before: Option<Endpoint> = before.parse().ok();
+    match before.as_ref().map_or("", Endpoint::host) {
+        host if host == after.host() => t!(webhooks.changed_path, host),
+        before => t!(webhooks.changed_host, before, after = after.host()),
+    }
 }
 
 async fn build_view(tx: &Tx, system: &System, webhook: Webhook) -> Result<WebhookView, Error> {

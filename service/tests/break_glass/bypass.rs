@@ -52,7 +52,7 @@ async fn session_bypasses_policies_and_a_freeze_until_it_is_revoked() {
     assert_eq!(
         told[told.len() - 7..],
         [
-            "Ana started break-glass for release.deploy at the organization [break-glass session of Ana]".to_owned(),
+            "Ana started break-glass for Deploy at the organization [break-glass session of Ana]".to_owned(),
             format!("Ana opened the request under break-glass, skipping Production Deploy Gate, Second look {about}"),
             format!(
                 "Ana skipped Production Deploy Gate (version 1), Second look (version 1), the freeze of production {about}"

@@ -36,7 +36,10 @@ async fn invitation_link_adds_a_member_and_works_once() {
     let again = invitations::accept(system, link_secret(&invited.url), accept_body("Fi", PASSWORD)).await;
     assert_eq!(error_text(again), "invitation not found");
     let told = world.audit_lines(&cast.di).await;
-    assert_eq!(told[told.len() - 2], "Di invited a member [invitation for fi@example.com]");
+    assert_eq!(
+        told[told.len() - 2],
+        "Di invited a member as tech-lead, in the team SRE [invitation for fi@example.com]"
+    );
     assert_eq!(told[told.len() - 1], "Fi joined [member Fi]");
 }
 

@@ -74,9 +74,12 @@ async fn resource_updates_are_saved_and_audited() {
     assert_eq!(
         told[told.len() - 3..],
         [
-            "Op changed the project [project api-2]",
-            "Op changed the environment [environment api-2 / Stage]",
-            "Op changed the cluster [cluster eu-2]",
+            "Op changed the slug of the project from api to api-2; \
+             changed the name of the project from API to A project [project api-2]",
+            "Op changed the name of the environment from staging to Stage; \
+             put the environment on the cluster eu-1 [environment api-2 / Stage]",
+            "Op changed the slug of the cluster from eu-1 to eu-2; changed the name of the cluster from EU-1 to A cluster; \
+             stopped the cluster from counting as production [cluster eu-2]",
         ]
     );
 }

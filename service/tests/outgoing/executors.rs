@@ -575,7 +575,7 @@ async fn resource_managers_can_create_update_rotate_and_delete_executors() {
         said,
         [
             "Di added the executor at deploy.example.com to run all approved requests [executor of project api]",
-            "Di changed its address to one at deploy.example.com; set it to run rollback.execute; changed its time limit to 5 minutes [executor of project api]",
+            "Di changed its URL to another at deploy.example.com; set it to run Rollback Execute instead of all approved requests; changed its time limit from 30 minutes to 5 minutes [executor of project api]",
             "Di rotated the executor's secret, and the previous one works for another 1 day [executor of project api]",
             "Di added the executor at deploy.example.com to run all approved requests [executor of cluster eu-1]",
             "Di removed the executor, so requesters run their own requests again [executor of cluster eu-1]",

@@ -433,7 +433,7 @@ async fn audit_events_omit_the_path_of_the_webhook_url() {
         told[told.len() - 3..],
         [
             "Di created the webhook that sends all events to hooks.example.com [webhook Hook]",
-            "Di renamed the webhook Hook to Chat; changed its address to one at other.example.com; changed its events to request.* [webhook Hook]",
+            "Di renamed the webhook Hook to Chat; changed its URL from one at hooks.example.com to one at other.example.com; changed its events from * to request.* [webhook Hook]",
             "Di deleted the webhook [webhook Chat]",
         ]
     );

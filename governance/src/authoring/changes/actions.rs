@@ -8,6 +8,10 @@ use crate::payloads::payload::Digest;
 use crate::policy::describe::FieldChange;
 use crate::policy::{Mode, Template};
 use crate::support::letters::capital;
+use crate::support::visible::one_line;
+
+/// Most schemas are far shorter. The audit log is permanent, so it doesn't take one of any length.
+const MAX_SCHEMA_CHARS_IN_EVENT: usize = 2_000;
 
 impl PolicyWorkingCopy<'_> {
     pub(super) fn create_action(&mut self, action: &CustomAction) -> Result<ChangeEvent, ChangeError> {
@@ -149,11 +153,19 @@ pub(crate) fn differences(before: &CustomAction, after: &CustomAction) -> Vec<(F
     let newer = |definition: &Definition| {
         if definition.replaces_older { t!(actions.newer_replace) } else { t!(actions.newer_leave_open) }
     };
+    let quote = |schema: &str| one_line(schema, MAX_SCHEMA_CHARS_IN_EVENT);
     let (schema_was, schema_is, schema_summary) = match (&before.payload_schema, &after.payload_schema) {
-        (None, Some(_)) => (t!(actions.schema_none), t!(actions.schema_required), t!(actions.added_schema)),
-        (Some(_), None) => (t!(actions.schema_required), t!(actions.schema_none), t!(actions.removed_schema)),
-        (was, is) if was == is => ("", "", ""),
-        _ => (t!(actions.schema_old), t!(actions.schema_new), t!(actions.changed_schema)),
+        (None, Some(new)) => {
+            (t!(actions.schema_none), t!(actions.schema_required), t!(actions.added_schema, new = quote(new)))
+        }
+        (Some(old), None) => {
+            (t!(actions.schema_required), t!(actions.schema_none), t!(actions.removed_schema, old = quote(old)))
+        }
+        (Some(old), Some(new)) if old != new => {
+            let [old, new] = near_first_difference(old, new).map(|text| quote(&text));
+            (t!(actions.schema_old), t!(actions.schema_new), t!(actions.changed_schema, old, new))
+        }
+        _ => ("", "", String::new()),
     };
     let parts = [
         field(
@@ -167,7 +179,7 @@ pub(crate) fn differences(before: &CustomAction, after: &CustomAction) -> Vec<(F
             t!(actions.field_description),
             description(old),
             description(new),
-            t!(actions.changed_description).to_owned(),
+            t!(actions.changed_description, old = old.description, new = new.description),
         ),
         choice_field(t!(actions.field_risk), old.risk.word(), new.risk.word()),
         choice_field(t!(actions.field_targets), &format_targets(old), &format_targets(new)),
@@ -186,7 +198,7 @@ pub(crate) fn differences(before: &CustomAction, after: &CustomAction) -> Vec<(F
             if new.replaces_older { t!(actions.let_newer_replace) } else { t!(actions.let_newer_leave_open) }
                 .to_owned(),
         ),
-        field(t!(actions.field_schema), schema_was.to_owned(), schema_is.to_owned(), schema_summary.to_owned()),
+        field(t!(actions.field_schema), schema_was.to_owned(), schema_is.to_owned(), schema_summary),
     ];
     parts.into_iter().flatten().collect()
 }
@@ -206,4 +218,13 @@ pub(crate) fn summarize(action: &CustomAction) -> String {
 
 fn format_targets(definition: &Definition) -> String {
     definition.targets.iter().map(|kind| kind.word()).collect::<Vec<_>>().join(" or ")
+}
+
+/// Leaves out the start of two texts, if it's too long for their first difference to be quoted.
+fn near_first_difference(old: &str, new: &str) -> [String; 2] {
+    let same = old.chars().zip(new.chars()).take_while(|(old, new)| old == new).count();
+    [old, new].map(|text| match same.saturating_sub(MAX_SCHEMA_CHARS_IN_EVENT / 2) {
+        0 => text.to_owned(),
+        skipped => format!("…{}", String::from_iter(text.chars().skip(skipped))),
+    })
 }

@@ -22,8 +22,8 @@ use std::collections::BTreeSet;
 /// The most schedules in an organization, which limits the time of a decision.
 const MAX_SCHEDULES: usize = 100;
 
-/// An event's sentence lists at most this many changes, because an import can add hundreds of windows.
-const MAX_CHANGES_IN_EVENT: usize = 10;
+/// An event's sentence lists at most this many windows, because an import can add hundreds. The evidence has them all.
+const MAX_WINDOWS_IN_EVENT: usize = 10;
 
 impl PolicyWorkingCopy<'_> {
     pub(super) fn save_schedule(&mut self, next: &BoundSchedule) -> Result<Option<ChangeEvent>, ChangeError> {
@@ -137,10 +137,14 @@ fn summarize(changes: &[FieldChange]) -> String {
         t!(policy.none) => format!("{field}: {is}"),
         _ => t!(policy_files.field_change, field, new = is, old = was),
     };
-    let listed = changes.iter().take(MAX_CHANGES_IN_EVENT).map(describe);
-    let more =
-        changes.len().checked_sub(MAX_CHANGES_IN_EVENT + 1).map(|count| t!(schedules.more_changes, count = count + 1));
-    let text = listed.chain(more).collect::<Vec<_>>().join("; ");
+    let mut windows = 0;
+    let listed = Vec::from_iter(changes.iter().filter(|change| {
+        let is_window = change.field == t!(schedules.field_window);
+        windows += usize::from(is_window);
+        !is_window || windows <= MAX_WINDOWS_IN_EVENT
+    }));
+    let more = (listed.len() < changes.len()).then(|| t!(schedules.more_changes, count = changes.len() - listed.len()));
+    let text = listed.into_iter().map(describe).chain(more).collect::<Vec<_>>().join("; ");
     if text.is_empty() { t!(schedules.reordered).to_owned() } else { text }
 }
 

@@ -166,6 +166,11 @@ impl CodeHost {
             Self::GitLab => format!("{website}/api/v4"),
         }
     }
+
+    /// Returns the host of [`Self::api_url`], for the audit log.
+    pub fn api_host(self, issuer: &str) -> String {
+        self.api_url(issuer).split('/').nth(2).unwrap_or_default().to_owned()
+    }
 }
 
 pub(super) fn short_commit(commit: &str) -> &str {

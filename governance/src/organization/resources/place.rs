@@ -5,6 +5,7 @@ use crate::ids::{ClusterId, EnvironmentId, ProjectId};
 use crate::support::scope::Scope;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
+use uuid::Uuid;
 
 /// The organization, or one of its projects, clusters or environments. A binding attaches a template to one place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -35,6 +36,26 @@ impl Target {
 }
 
 impl Place {
+    /// Ignores `id` for the organization.
+    pub const fn new(scope: Scope, id: Uuid) -> Self {
+        match scope {
+            Scope::Organization => Self::Organization,
+            Scope::Project => Self::Project(ProjectId(id)),
+            Scope::Cluster => Self::Cluster(ClusterId(id)),
+            Scope::Environment => Self::Environment(EnvironmentId(id)),
+        }
+    }
+
+    /// Returns `None` for the organization.
+    pub const fn id(self) -> Option<Uuid> {
+        match self {
+            Self::Organization => None,
+            Self::Project(id) => Some(id.0),
+            Self::Cluster(id) => Some(id.0),
+            Self::Environment(id) => Some(id.0),
+        }
+    }
+
     /// Returns every place to which a template of this scope can be bound.
     pub fn all(scope: Scope, resources: &Resources) -> BTreeSet<Self> {
         match scope {

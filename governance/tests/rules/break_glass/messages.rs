@@ -60,11 +60,11 @@ fn every_break_glass_event_renders_as_a_sentence() {
     for (detail, sentence) in [
         (
             started_event(&[Action::ReleaseDeploy, Action::ClusterSync], "api / production"),
-            "started break-glass for release.deploy, cluster.sync at api / production",
+            "started break-glass for Deploy, Cluster Sync at api / production",
         ),
         (
             started_event(&[Action::ReleaseDeploy], "the organization"),
-            "started break-glass for release.deploy at the organization",
+            "started break-glass for Deploy at the organization",
         ),
         (bypassed_event(&[("Gate", 3)], &[]), "skipped Gate (version 3)"),
         (

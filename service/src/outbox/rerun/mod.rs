@@ -208,6 +208,6 @@ async fn mark_refused(round: &Round, used: &CodeHostToken, answer: &str) -> Resu
     let Some(mut token) = find_used(round, used).await? else { return Ok(()) };
     token.refusal = Some(answer.to_owned());
     code_host_tokens::save(&round.tx, &token).await?;
-    let change = t!(reruns.refused, url = token.host.api_url(&token.issuer), answer);
+    let change = t!(reruns.refused, host = token.host.api_host(&token.issuer), answer);
     record_token_change(&round.tx, token.organization, Actor::System, TokenChange::Refused, change, round.now).await
 }

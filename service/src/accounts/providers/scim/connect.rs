@@ -41,7 +41,11 @@ pub async fn connect(
     let organization = caller.organization;
     let (provider, role_name) = (provider_name(system, &issuer), roster.role_name(role));
     let (id, change) = match connections::find(&tx, organization, &issuer).await? {
-        Some(before) => (before.id, t!(single_sign_on.replaced_scim_token, provider, role = role_name)),
+        Some(before) if before.role == role => (before.id, t!(single_sign_on.replaced_scim_token, provider)),
+        Some(before) => {
+            let old = roster.role_name(before.role);
+            (before.id, t!(single_sign_on.replaced_scim_token_and_role, provider, old, new = role_name))
+        }
         None => (system.new_id(), t!(single_sign_on.turned_on_scim, provider, role = role_name)),
     };
     let secret = tokens::new_secret();

@@ -58,7 +58,7 @@ async fn saving_and_removing_are_important_and_a_removed_token_is_not_used() {
 
     let events =
         audit::list(scene.system(), owner, &AuditFilter::default(), &PageRequest::first()).await.unwrap().items;
-    let changes = events.iter().filter(|event| event.sentence.ends_with("to re-run jobs at https://api.github.com"));
+    let changes = events.iter().filter(|event| event.sentence.ends_with("to re-run jobs at api.github.com"));
     assert_eq!(Vec::from_iter(changes.map(|event| event.prominent)), [true, true]);
 }
 

@@ -1,5 +1,6 @@
 //! Rendering tests for the audit timeline.
 
+use crate::break_glass::session;
 use crate::html::html;
 use app::components::audit_status::AuditStatus;
 use app::moment::Moment;
@@ -12,6 +13,7 @@ use governance::policy::Scope;
 use governance::samples::{BO, noon};
 use governance::wire::Ref;
 use governance::wire::audit::{VerificationStatus, VerificationView};
+use governance::wire::break_glass::{Debt, SessionState, SessionView};
 use governance::wire::events::{EventView, SessionRef};
 use governance::wire::requests::{RequestRef, ResourceRef};
 use leptos::prelude::*;
@@ -45,7 +47,15 @@ fn in_session(event: EventView) -> EventView {
 
 fn render_events(events: Vec<EventView>) -> String {
     let moment = Moment { now: noon() + TimeDelta::hours(2), zone: governance::timing::zone::Tz::UTC };
-    html(|| view! { <EventDays events moment /> })
+    let ended = session(SessionState::Revoked, Debt::Owed);
+    let session = |id: u128, holder: &str| SessionView {
+        id: BreakGlassSessionId(Uuid::from_u128(id)),
+        holder: Ref::new(BO.0, holder),
+        request: RequestId(Uuid::from_u128(id)),
+        ..ended.clone()
+    };
+    let sessions = vec![session(7, "Bo"), session(8, "Ana")];
+    html(|| view! { <EventDays events moment sessions /> })
 }
 
 #[test]
@@ -166,8 +176,8 @@ fn interleaved_sessions_each_get_one_summary_banner_per_day() {
         bo < position("event-1\"") && position("event-1\"") < ana && ana < team,
         "each at its newest event: {html}"
     );
-    assert!(html[bo..ana].contains(">used 2 times<"), "{html}");
-    assert!(html[ana..].contains(">found justified<"), "{html}");
+    let facts = "7 Jan 2026, 11:50, for 10 minutes, used 2 times, ended early, review due";
+    assert!(html[bo..ana].contains(facts) && html[ana..].contains(facts), "each from its session: {html}");
     assert_eq!(html.matches("hazard-after").count(), 1, "a review is told more quietly than a bypass: {html}");
 }
 

@@ -31,7 +31,7 @@ fn moment() -> Moment {
     Moment { now: noon(), zone: governance::timing::zone::Tz::UTC }
 }
 
-fn session(state: SessionState, debt: Debt) -> SessionView {
+pub fn session(state: SessionState, debt: Debt) -> SessionView {
     let ended = state != SessionState::Active;
     SessionView {
         id: SESSION_ID,

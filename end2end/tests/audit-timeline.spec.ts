@@ -44,9 +44,13 @@ test("new events arrive in place, and keep the focus, open details and selected 
   await expect(owner.locator("li.event").first()).toContainText("Team 0");
   await expect(main(owner).getByRole("status").filter({ hasText: "1 new event" })).toBeVisible();
   await startSession(owner);
-  await expect(owner.locator("#audit-events .hazard-story")).toContainText("started");
+  await expect(owner.locator("#audit-events .hazard-story")).toContainText("active since");
+  await createEvents(rest, "Later", 2);
+  await expect(owner.locator("li.event").first()).toContainText("Later 1");
+  // A new use takes its band to the top.
   await owner.request.post("/api/v1/requests", { data: deployRequest() });
-  await expect(owner.locator("#audit-events .hazard-story")).toContainText("used 1 time");
+  await expect(owner.locator("#audit-events .day-events > :first-child .hazard-story")).toContainText("used 1 time");
+  await expect(owner.locator(".hazard .event-between")).toHaveText(["2 other events in between"]);
 
   await expect(first.locator("summary")).toBeFocused();
   await expect(first.locator("details")).toHaveAttribute("open");
@@ -56,7 +60,7 @@ test("new events arrive in place, and keep the focus, open details and selected 
   await axe(owner);
   const live = await sequences(owner);
   await visit(owner, "/audit");
-  expect(live.toSorted()).toEqual((await sequences(owner)).toSorted());
+  expect(live).toEqual(await sequences(owner));
 });
 
 test("a change that needs no approval stays one row while it runs", async ({ rest, owner, visit, axe }) => {
@@ -74,7 +78,7 @@ test("a change that needs no approval stays one row while it runs", async ({ res
   await axe(owner);
 
   await startSession(owner);
-  await expect(owner.locator("#audit-events .hazard-story")).toContainText("started");
+  await expect(owner.locator("#audit-events .hazard-story")).toContainText("active since");
   // The request for the session is one more row, inside the session. Its start stays in view.
   await expect(rows).toHaveCount(2);
   await expect(owner.locator(".hazard li[id^=change-]")).toHaveCount(1);
@@ -82,13 +86,13 @@ test("a change that needs no approval stays one row while it runs", async ({ res
 
 test("a filtered list takes only matching events, also when it was empty", async ({ rest, owner, visit, waitForHydration }) => {
   await visit(owner, "/audit");
-  await owner.getByLabel("Request, policy or reason").fill("wanted");
+  await owner.getByLabel("Person, target, version or reason").fill("wanted");
   await expect(owner).toHaveURL(/q=wanted/);
   await waitForHydration(owner);
   await createEvents(rest, "Other", 1);
   await createEvents(rest, "Wanted", 1);
   await expect(owner.locator("li.event")).toHaveText([/Wanted 0/]);
-  await expect(owner.getByLabel("Request, policy or reason")).toBeFocused();
+  await expect(owner.getByLabel("Person, target, version or reason")).toBeFocused();
 });
 
 test("older events load on scrolling, each once", async ({ rest, owner, visit }) => {

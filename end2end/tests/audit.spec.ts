@@ -17,9 +17,9 @@ test("event kinds can be searched, and the URL has only active filters", async (
   await expect(main(owner)).toContainText("created the organization");
 
   await visit(owner, "/audit");
-  await owner.getByLabel("Request, policy or reason").fill("acme");
+  await owner.getByLabel("Person, target, version or reason").fill("acme");
   await expect(owner).toHaveURL(/\/audit\?q=acme$/);
   await owner.getByRole("link", { name: "Clear all" }).click();
   await expect(owner).toHaveURL(/\/audit$/);
-  await expect(owner.getByLabel("Request, policy or reason")).toHaveValue("");
+  await expect(owner.getByLabel("Person, target, version or reason")).toHaveValue("");
 });

@@ -113,6 +113,8 @@ mod m0093_content_digests;
 mod m0094_plans_of_any_token;
 mod m0095_database_identity;
 mod m0096_rejected_artifacts;
+mod m0097_related_events;
+mod m0098_searched_versions;
 mod m0099_team_waits;
 mod postgres_faults;
 mod postgres_options;
@@ -222,6 +224,8 @@ impl MigratorTrait for Migrator {
             Box::new(m0094_plans_of_any_token::Migration),
             Box::new(m0095_database_identity::Migration),
             Box::new(m0096_rejected_artifacts::Migration),
+            Box::new(m0097_related_events::Migration),
+            Box::new(m0098_searched_versions::Migration),
             Box::new(m0099_team_waits::Migration),
         ]
     }

@@ -31,7 +31,10 @@ async fn define_action(url: &str) {
             "INSERT INTO actions (organization_id, key, definition, payload_schema, archived_at) \
              SELECT id, 'terraform.apply', '{definition}', '{{}}', (SELECT max(opened_at) FROM requests) FROM organizations"
         ),
-        format!("UPDATE requests SET action = 'terraform.apply', action_definition = '{definition}' WHERE number = 1"),
+        format!(
+            "UPDATE requests SET action = 'terraform.apply', action_definition = '{definition}' \
+             WHERE number = (SELECT min(number) FROM requests WHERE touches = '[]')"
+        ),
     ] {
         assert!(connection.execute_unprepared(&statement).await.unwrap().rows_affected() > 0, "{statement}");
     }

@@ -224,6 +224,11 @@ async fn no_page_route_mail_or_channel_shows_an_outsider_a_private_request() {
     for page in ["/", "/environments"] {
         assert!(scene.fetch(&scene.insider, page).await.1.contains(on_cluster), "{page}");
     }
+    let history = format!("/resources/environment/{}", scene.api.cast.production);
+    for (reader, reads_use) in [(&scene.insider, true), (&scene.outsider, false)] {
+        let page = scene.fetch(reader, &history).await.1;
+        assert!(page.contains("started break-glass") && page.contains("skipped Gate") == reads_use, "{page}");
+    }
     let mut unanswered = Vec::new();
     'routes: for (route, urls) in scene.routes() {
         for url in urls {

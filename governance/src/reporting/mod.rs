@@ -4,5 +4,7 @@
 pub mod erasure;
 pub mod evidence;
 pub mod insights;
+mod protection_events;
 #[cfg(feature = "report")]
 pub mod report;
+pub mod target_history;

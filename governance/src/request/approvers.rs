@@ -31,7 +31,7 @@ impl Request {
     }
 
     /// Returns since when a policy's approvers have been asked, or `None` if its stage isn't open.
-    pub(super) fn asked_since(&self, policy: &Policy, roster: &Roster) -> Option<Timestamp> {
+    pub(crate) fn asked_since(&self, policy: &Policy, roster: &Roster) -> Option<Timestamp> {
         let is_asked = |count: &usize| {
             policy.template.stage.is_none() || policy.is_asked_in(self.open_stage_after(*count, roster))
         };

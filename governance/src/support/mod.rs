@@ -14,6 +14,7 @@ pub mod nearest;
 #[cfg(feature = "openapi")]
 mod openapi;
 pub(crate) mod scope;
+pub mod search_terms;
 pub(crate) mod sessions;
 pub mod shared;
 pub(crate) mod state;

@@ -6,7 +6,7 @@ use crate::Timestamp;
 use crate::authoring::policy_file::Planned;
 use crate::delivery::credentials::IssuedCredentials;
 use crate::delivery::pipelines::JobLink;
-use crate::event::{EventDetail, EventKind};
+use crate::event::{EventDetail, EventKind, name_actions};
 use crate::ids::{BreakGlassSessionId, MemberId};
 use crate::organization::action::{Action, Actions};
 use crate::organization::people::Roster;
@@ -110,11 +110,11 @@ impl EventView {
     /// arranged approvals, lost policies, issued tokens and the counts of access. The event has only people's IDs, so that erasing them needn't
     /// change it.
     #[must_use]
-    pub fn with_requester_name(mut self, roster: &Roster) -> Self {
+    pub fn with_requester_name(mut self, roster: &Roster, actions: &Actions) -> Self {
         if let Some(id) = self.evidence::<MemberId>("letThroughFor") {
             self.sentence = t!(timing.event_let_through, requester = roster.member_name(id), skipped = self.sentence);
         }
-        if let Some(sentence) = self.session_sentence() {
+        if let Some(sentence) = self.session_sentence(actions) {
             self.sentence = sentence;
         }
         for arranged in self.arranged_approvals() {
@@ -150,7 +150,7 @@ impl EventView {
     }
 
     /// Describes an addition to a break-glass session, or one that was recorded later. They share their kinds with a start.
-    fn session_sentence(&self) -> Option<String> {
+    fn session_sentence(&self, known: &Actions) -> Option<String> {
         let recorded = self.evidence::<RecordedLater>("recordedLater");
         if recorded.is_none() && self.evidence("addsToSession") != Some(true) {
             return None;
@@ -158,7 +158,7 @@ impl EventView {
         let EventDetail::BreakGlassStarted { scope, actions, .. } = self.detail()? else {
             return Some(t!(evidence.recorded_needs_review).to_owned());
         };
-        let actions = Vec::from_iter(actions.iter().map(|action| action.key())).join(", ");
+        let actions = name_actions(actions.into_iter(), known);
         let Some(RecordedLater { period, .. }) = recorded else { return Some(t!(evidence.added, actions, scope)) };
         let [from, until] = [period.from, period.until].map(|at| at.format("%-d %b %Y, %H:%M UTC").to_string());
         Some(t!(evidence.recorded, actions, scope, from, until))
@@ -181,6 +181,22 @@ impl EventView {
 
     fn evidence<T: DeserializeOwned>(&self, member: &str) -> Option<T> {
         T::deserialize(self.detail.get(evidence::FIELD)?.get(member)?).ok()
+    }
+
+    /// Like [`Self::headline`], for an event whose subject isn't shown.
+    pub fn headline_with_subject(&self) -> String {
+        format!("{} {}", self.actor_name(), self.sentence_with_subject())
+    }
+
+    /// Returns the sentence with the name of what it changed: "bound Releases to api".
+    pub fn sentence_with_subject(&self) -> String {
+        let Some((kind, name)) = self.subject.split_once(' ') else { return self.sentence.clone() };
+        // The subject has a resource's new name, which would garble the sentence of a rename.
+        let is_edit = self.kind.is_some_and(EventKind::is_resource_edit);
+        match self.sentence.split_once(&format!("the {kind}")) {
+            Some((start, rest)) if !is_edit => format!("{start}{name}{rest}"),
+            _ => format!("{} ({name})", self.sentence),
+        }
     }
 
     /// Returns the subject, with a request's action in words: "#55 Roll back api / production". The signed event has

@@ -36,13 +36,14 @@ macro_rules! filtered {
         #[into_params(parameter_in = Query)]
         #[serde(deny_unknown_fields)]
         struct $name {
-            /// Filter by actor: a member's id, email address or name, or a service account's id or name.
+            /// Filter by actor: a member's id, email address or name, or a service account's id or name. Includes what
+            /// pipelines did for that member.
             actor: Option<String>,
             /// Filter by event kinds, separated by commas. An event can match any of them.
             kind: Option<String>,
-            /// Filter by project slug or id. Includes events in the project's environments.
+            /// Filter by project slug or id. Includes events in the project's environments, and its break-glass sessions.
             project: Option<String>,
-            /// Filter by environment: `project/name`, a name within `project`, or an id.
+            /// Filter by environment: `project/name`, a name, or an id. A name also matches the environments that count as it.
             environment: Option<String>,
             /// Filter by cluster slug or id. Includes events in environments that the cluster hosted at the time.
             cluster: Option<String>,
@@ -58,7 +59,8 @@ macro_rules! filtered {
             #[serde(default)]
             #[param(required = false)]
             prominent: bool,
-            /// Search the actor, sentence, subject and detail of events for this text, ignoring case.
+            /// Return only events that have all these words, in any order and case. Searches the actor, sentence, subject
+            /// and detail, and the artifact, commit and versions of the event's request.
             q: Option<String>,
             $($(#[$doc])* $field: $type),+
         }
@@ -110,7 +112,8 @@ filtered! {
 ///
 /// Sorted by sequence number, newest first. With `from` or `until`, sorted by event time, latest first. With `q`, each
 /// page searches a limited number of events, so it can have fewer items than `limit`, or none, and still have a `next`.
-/// An unknown name in a filter matches nothing. Use ids to filter by deleted resources. Needs `audit.read`.
+/// An unknown name in a filter matches nothing. A target's name selects every target that has it or ever had it, also
+/// a deleted one. Needs `audit.read`.
 #[utoipa::path(get, path = "/audit-events", tag = "Audit", params(EventListQuery),
     responses((status = 200, description = "One page of events", body = Page<EventView>)))]
 async fn list(

@@ -4,6 +4,7 @@ use axum::extract::State;
 use axum::response::Response;
 use chrono::{DateTime, Utc};
 use governance::reporting::report::{ReportFormat, Selection};
+use governance::timing::zone::Tz;
 use serde::Deserialize;
 use service::{System, audit};
 use utoipa::IntoParams;
@@ -32,7 +33,9 @@ struct ReportQuery {
     from: Option<DateTime<Utc>>,
     /// Only requests that ran before this time.
     until: Option<DateTime<Utc>>,
-    /// A project's slug or id.
+    /// The time zone of the times that people read, such as `Europe/London`. Defaults to the organization's.
+    timezone: Option<String>,
+    /// A project's slug or id. A slug selects every project that ever had it, as do the two names below.
     project: Option<String>,
     /// An environment's name or id. A name also matches the clusters that counted as it.
     environment: Option<String>,
@@ -69,7 +72,12 @@ async fn download_report(
         cluster: query.cluster,
         ..Selection::default()
     };
-    let built = audit::report(&system, &caller, selection).await?;
+    let zone = query.timezone.map(|name| name.parse::<Tz>()).transpose();
+    let zone = zone.map_err(|_| Problem::invalid_field("timezone", t!(problems.unknown_zone)))?;
+    let mut built = audit::report(&system, &caller, selection).await?;
+    if let Some(zone) = zone {
+        built.report = built.report.in_zone(zone);
+    }
     let file_name = format!("{}.{}", built.file_stem, format.key());
     let chunks = stream_output(move |out| built.report.write(format, out));
     Ok(file_response(&file_name, format.media_type(), query.bom, chunks))

@@ -106,9 +106,8 @@ async fn a_request_is_one_row_across_days_and_important_events_stay_in_view() {
     assert_eq!((row.count(), row.find("li").count()), (1, 0));
     row.assert_shows("· Approved");
     row.assert_shows("requested it on 7 Jan 2026, 12:00 · Bo approved");
-    for environment in ["production", "staging"] {
-        owner.main().assert_shows(&format!("unbound the policy from api / {environment}"));
-    }
+    owner.main().assert_shows("unbound the policy from api / production");
+    owner.main().assert_shows("unbound One approval from api / staging");
     owner.save_for_axe();
 
     row.expand(&row.find("summary").text());
@@ -148,26 +147,76 @@ async fn the_report_leads_with_its_exceptions_and_names_what_a_filter_leaves_out
 }
 
 #[tokio::test]
-async fn times_are_the_readers_and_files_keep_the_organizations() {
+async fn page_and_its_files_have_the_same_events_in_the_readers_time_zone() {
     let acme = acme().await;
     service::audit::installation_key(&acme.site.system).await.unwrap();
+    // These are on 7 January in the organization's zone. In Tokyo, it's the 8th from the second one on.
+    for name in ["early", "late", "later"] {
+        acme.site.clock.advance(TimeDelta::hours(2));
+        acme.create("/teams", json!({ "name": name, "members": [] })).await;
+    }
     let owner = acme.owner().await.main();
-    let first_time = owner.find("#event-1 time");
-    for (choice, zone, time) in
-        [("Asia/Tokyo", "Asia/Tokyo", "21:00:00"), ("The browser's time zone", "UTC", "12:00:00")]
-    {
+    for (choice, zone, day, start, count) in [
+        ("Asia/Tokyo", "Asia/Tokyo", "2026-01-08", "8 Jan 2026, 00:00", 2),
+        ("The browser's time zone", "UTC", "2026-01-07", "7 Jan 2026, 00:00", 3),
+    ] {
         owner.open("/account").await;
         owner.select("Show times in", choice);
         owner.press("Use this time zone").await;
-        owner.open("/audit?from=2026-01-07").await;
+        owner.open(&format!("/audit?kind=team.created&from={day}")).await;
         owner.assert_shows(&format!("Times in {zone}"));
-        assert!(first_time.text().starts_with(time), "{first_time}");
-        assert!(owner.find("#audit-export-menu a").nth(0).attribute("href").contains("2026-01-07T00"));
-        owner.open("/audit/report?from=2026-01-07").await;
+        let rows = owner.find("li[id^=event-]");
+        let shown =
+            Vec::from_iter((0..rows.count()).rev().map(|row| rows.nth(row).attribute("id").replace("event-", "")));
+        assert_eq!(shown.len(), count);
+
+        owner.press("Export").await;
+        let csv = owner.download("For spreadsheets. Not signed.").await.text();
+        assert_eq!(Vec::from_iter(csv.lines().skip(1).map(|row| row.split(',').next().unwrap())), shown);
+        let jsonl = owner.download("JSONL").await.text();
+        let events = jsonl.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
+        let events = events.filter(|line| line.get("subject").is_some()).map(|event| event["sequence"].to_string());
+        assert_eq!(Vec::from_iter(events), shown);
+
+        owner.open(&format!("/audit/report?from={day}")).await;
         owner.assert_shows(&format!("Times in {zone}"));
-        assert!(owner.find("#report-export-menu a").nth(0).attribute("href").contains("2026-01-07T00"));
+        owner.press("Export").await;
+        let file = owner.download("HTML").await.text();
+        assert!(
+            file.contains(&format!("<dd>From {start}</dd>")) && file.contains(&format!("<dd>{zone}</dd>")),
+            "{file}"
+        );
         owner.open("/calendar").await;
         owner.assert_shows("Times are in UTC.");
+    }
+}
+
+#[tokio::test]
+async fn deleted_project_can_be_chosen_apart_from_the_one_that_has_its_slug_now() {
+    let acme = acme().await;
+    service::audit::installation_key(&acme.site.system).await.unwrap();
+    let project = acme.create_api_project().await.project;
+    let path = request_deployment(&acme, "production").await.replace("approvals", "requests");
+    let request = acme.rest.get(&path).await;
+    acme.rest.post(&format!("{path}/claim"), json!({ "payloadDigest": request["payload"]["digest"] })).await;
+    acme.rest.delete(&format!("/projects/{project}")).await;
+    acme.create("/projects", json!({ "slug": "api", "name": "Another" })).await;
+
+    let owner = acme.owner().await.main();
+    let deleted = "api (deleted 7 Jan 2026)";
+    for (choice, is_found) in [(deleted, true), ("api", false)] {
+        owner.open("/audit/report").await;
+        owner.expand("Filter");
+        owner.select("Project", choice);
+        owner.press("Apply").await;
+        owner.assert_shows(&format!("Project: {choice}"));
+        assert_eq!(owner.text().contains("Deploy api / production"), is_found, "{owner}");
+
+        owner.open("/audit").await;
+        owner.expand("Filter");
+        owner.select("Target", choice);
+        owner.press("Apply").await;
+        assert_eq!(owner.text().contains("Deploy api / production"), is_found, "{owner}");
     }
 }
 

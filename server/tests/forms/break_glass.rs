@@ -82,7 +82,7 @@ async fn a_session_visibly_bypasses_two_policies_and_a_freeze_and_others_end_and
 
     // A member with security alerts was notified of the start and the bypass, and can end the session.
     bo.open("/notifications/alerts").await;
-    bo.main().assert_shows("started break-glass for release.deploy at api / production");
+    bo.main().assert_shows("started break-glass for Deploy at api / production");
     bo.main().assert_shows("skipped One approval (version 1), Project gate (version 1)");
     bo.save_for_axe();
     bo.open(&session).await;
@@ -143,7 +143,7 @@ async fn a_session_visibly_bypasses_two_policies_and_a_freeze_and_others_end_and
     ruth.group("Break-glass").nth(0).assert_shown();
     ruth.main().assert_contains("reviewed the session: it was justified");
     ruth.open(&format!("/audit?session={}", session_id(&session))).await;
-    ruth.main().assert_contains("started break-glass for release.deploy");
+    ruth.main().assert_contains("started break-glass for Deploy");
     ruth.save_for_axe();
 }
 
@@ -267,7 +267,7 @@ async fn the_action_of_a_new_session_runs_in_three_clicks() {
     owner.main().assert_contains(session_id(&session));
     owner.main().follow("View in audit log").await;
     // The three bindings, the freeze and the session's start were the first requests.
-    assert_eq!(owner.main().link("Deploy api / production").nth(0).text(), "#6 Deploy api / production");
+    owner.main().assert_shows("#6 Deploy api / production");
     owner.open(&session).await;
     owner.main().follow("View request").await;
     owner.find("#request-head").assert_shows("Start break-glass for api / production");
@@ -327,12 +327,14 @@ async fn outage_is_recorded_as_a_session_that_someone_else_reviews() {
     owner.fill("Last change", "2025-12-30T09:30");
     owner.press("Record it").await;
     owner.assert_notice("Recorded.");
-    owner.main().assert_shows("recorded later that release.deploy ran in api / production without Countersign");
+    owner.main().assert_shows("recorded later that Deploy ran in api / production without Countersign");
     bar(&owner).assert_absent();
     let listed = acme.rest.get("/break-glass-sessions?status=owing").await;
     assert!(listed["items"][0]["recordedLater"]["from"].as_str().unwrap().starts_with("2025-12-30"), "{listed}");
     ruth.open("/break-glass").await;
     ruth.main().assert_shows("Recorded later");
+    ruth.open("/audit?resource=project:api&prominent=true").await;
+    ruth.find(".hazard-story").assert_shows("30 Dec 2025, 09:00, for 30 minutes, recorded later, review due");
     ruth.open("/audit/report").await;
     ruth.find(".report-line").assert_shows("Recorded later: Deploy in api / production");
 }
@@ -397,10 +399,9 @@ async fn the_log_has_one_row_for_a_request_under_break_glass_and_its_band_says_t
 
     ruth.open("/audit").await;
     let band = ruth.find("#audit-events .hazard");
-    assert_eq!(
-        band.find(".hazard-story").text(),
-        "started for 30 minutes, used 1 time, ended early, found not justified"
-    );
+    let story =
+        format!("“{REASON}” · 7 Jan 2026, 12:00, for 14 minutes, used 1 time, ended early, found not justified");
+    assert_eq!(band.find(".hazard-story").text(), story);
     let rows = band.find("li.event").containing(&format!("#{} ", request.number));
     assert_eq!(rows.count(), 1);
     rows.assert_shows("skipped One approval (version 1)");
@@ -408,11 +409,54 @@ async fn the_log_has_one_row_for_a_request_under_break_glass_and_its_band_says_t
     band.assert_shows("ended the session after 14 minutes");
     ruth.save_for_axe();
 
-    // Without the session's start, the request's row has its justification.
+    // A band says the same, whichever of its events are in view.
+    ruth.open("/audit?kind=break_glass.bypassed").await;
+    assert_eq!(band.find(".hazard-story").text(), story);
+    ruth.open("/audit").await;
+
+    // Without the session's start, the band still has its reason.
     acme.site.clock.advance(TimeDelta::hours(11) + TimeDelta::minutes(36));
     start_session(&owner).await;
     acme.site.clock.advance(TimeDelta::minutes(20));
     let next_day = open_request(&owner.rest(), deployment()).await;
     ruth.reload().await;
-    ruth.find("li.event").containing(&format!("#{} ", next_day.number)).assert_shows(REASON);
+    band.containing(&format!("#{} ", next_day.number)).assert_shows(REASON);
+}
+
+#[tokio::test]
+async fn refused_late_claim_stays_in_the_row_of_its_request() {
+    let acme = frozen_acme().await;
+    let owner = acme.owner().await;
+    start_session(&owner).await;
+    let request = owner.rest().post("/requests", deployment()).await;
+    acme.site.clock.advance(TimeDelta::minutes(31));
+    let claim = json!({ "payloadDigest": request["payload"]["digest"] });
+    let path = format!("/requests/{}/claim", request["id"].as_str().unwrap());
+    assert!(owner.rest().call(Method::POST, &path, Some(claim)).await.0 >= 400);
+
+    owner.open("/audit").await;
+    let rows = owner.find("li.event").containing(&format!("#{} ", request["number"]));
+    assert_eq!(rows.count(), 1);
+    rows.assert_shows("couldn't run the request");
+    rows.assert_shows("skipped One approval (version 1)");
+}
+
+#[tokio::test]
+async fn text_of_a_review_stays_if_someone_else_submits_theirs_first() {
+    let acme = frozen_acme().await;
+    let ruth = acme.join_as("Ruth", &["auditor"], &[]).await;
+    let sam = acme.join_as("Sam", &["auditor"], &[]).await;
+    let owner = acme.owner().await;
+    let page = start_session(&owner).await;
+    let session = format!("/break-glass-sessions/{}", session_id(&page));
+    owner.rest().post(&format!("{session}/revocation"), json!({})).await;
+
+    ruth.open(&page).await;
+    ruth.fill("What happened", "I have typed a lot.");
+    ruth.check("No, not justified");
+    sam.rest().post(&format!("{session}/review"), json!({ "account": "Fine.", "justified": true })).await;
+    ruth.press("Submit review").await;
+    ruth.main().assert_shows("Someone else submitted the review first");
+    assert_eq!(ruth.field("Your text").value(), "I have typed a lot.");
+    ruth.save_for_axe();
 }

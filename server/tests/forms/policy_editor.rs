@@ -266,7 +266,7 @@ async fn summary_page_and_history_name_the_place() {
         owner.press("Create policy").await;
         owner.card("Summary").assert_contains(&format!("In {place}"));
         assert_eq!(owner.card("Bindings").find("a.cell-title").text().to_lowercase(), place);
-        owner.find("#history").assert_contains(&format!("bound the policy to {place} ("));
+        owner.find("#history").assert_contains(&format!("bound the policy to {place} #"));
         owner.follow("Edit").await;
         assert_eq!(summary_row(&owner, "Bound to"), resource);
     }
@@ -286,7 +286,7 @@ async fn history_keeps_the_environments_of_its_time() {
     owner.fill("Add environments", "staging");
     owner.press("Save new version").await;
     owner.card("Bindings").assert_contains("production or staging of api");
-    owner.find("#history").assert_contains("bound the policy to production of api (");
+    owner.find("#history").assert_contains("bound the policy to production of api #");
 }
 
 #[tokio::test]

@@ -193,7 +193,8 @@ pub(super) async fn list_all(browser: &TestServer, path: &str) -> Vec<Value> {
     let (mut items, mut after) = (Vec::new(), None::<String>);
     loop {
         let next = after.map(|after| format!("&after={after}")).unwrap_or_default();
-        let page = get(browser, &format!("{path}?limit=100{next}")).await;
+        let separator = if path.contains('?') { '&' } else { '?' };
+        let page = get(browser, &format!("{path}{separator}limit=100{next}")).await;
         items.extend(page["items"].as_array().unwrap().iter().cloned());
         match page["next"].as_str() {
             Some(cursor) => after = Some(cursor.to_owned()),

@@ -23,8 +23,13 @@ fn assert_includes(current: &Value, released: &Value, path: &str) {
     }
 }
 
+/// Reads one of a release's reports. Its sentence about a new binding also named the usual mode.
+fn read_report(release: &ReleaseFixture, file: &str) -> String {
+    release.read_file(file).replace(" (enforce)", "").replace(" (test mode)", " in test mode")
+}
+
 fn released_report(release: &ReleaseFixture) -> Value {
-    let mut report: Value = serde_json::from_str(&release.read_file("report.json")).unwrap();
+    let mut report: Value = serde_json::from_str(&read_report(release, "report.json")).unwrap();
     // Release 0.6.0 counted a person's access as a change. Each in its report was approved, and in production.
     if release.format == 6 {
         let rows = report["requests"].as_array().unwrap();
@@ -57,7 +62,7 @@ fn the_report_on_the_export_keeps_its_results_fields_and_columns() {
         assert_includes(&report, &released, "report");
 
         let rows = std::fs::read_to_string(&csv).unwrap();
-        let released_rows = release.read_file("report.csv");
+        let released_rows = read_report(release, "report.csv");
         assert_eq!(rows.lines().count(), released_rows.lines().count());
         for (row, released) in rows.lines().zip(released_rows.lines()) {
             assert!(row == released || row.starts_with(&format!("{released},")), "{row}\nwas\n{released}");

@@ -9,6 +9,7 @@ mod data;
 mod editor;
 mod encrypted;
 mod evidence;
+mod filters;
 mod idempotency;
 mod incidents;
 mod integrations;

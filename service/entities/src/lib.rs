@@ -67,6 +67,7 @@ pub mod provider_links;
 pub mod quiet_hours;
 pub mod recovery_codes;
 pub mod refused_attempts;
+pub mod related_events;
 pub mod removed_payloads;
 pub mod request_jobs;
 pub mod request_origins;

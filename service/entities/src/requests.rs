@@ -66,8 +66,11 @@ pub struct Model {
     pub artifact: Option<String>,
     /// The digest without the command, if staging first doesn't compare that.
     pub content_digest: Option<String>,
-    /// A copy of the tickets in `options`, separated by spaces, for the search.
-    pub tickets: Option<String>,
+    /// The tickets, the named artifact and the commit, separated by spaces, for the search.
+    #[sea_orm(column_name = "tickets")]
+    pub keywords: Option<String>,
+    /// The versions in the payload, for the search. They go when the payload is removed.
+    pub versions: Option<String>,
     /// The wait of an approved request, as JSON.
     pub wait_state: Option<String>,
     /// The time at which to check whether an approved request begins or stops to wait.

@@ -1,28 +1,32 @@
 //! The audit log filter, as written in URLs and API calls, and its resolution to database criteria.
 
+use super::targets::TargetLookup;
 use crate::Error;
-use crate::requests::lists::filter::matching_environments;
 use crate::store::audit::log::{self, Cursor, EventCriteria};
 use crate::store::organization::facts;
 use crate::store::{Tx, requests};
-use governance::Timestamp;
 use governance::event::EventKind;
-use governance::ids::{BreakGlassSessionId, ClusterId, EnvironmentId, OrganizationId, ProjectId, RequestId};
+use governance::ids::{BreakGlassSessionId, OrganizationId, RequestId};
 use governance::organization::people::Roster;
-use governance::organization::resources::{Resources, Target};
+use governance::organization::resources::Resources;
+use governance::reporting::target_history::TargetHistory;
 use governance::wire::events::EventView;
+use governance::{Place, Scope, Timestamp};
+use std::collections::BTreeSet;
+use std::sync::Arc;
 
-/// Criteria for searching the audit log. Absent fields match everything, and an unknown name matches nothing. Deleted
-/// resources can still be found by id.
+/// Criteria for searching the audit log. Absent fields match everything, and an unknown name matches nothing. A
+/// target's name selects every target that ever had it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AuditFilter {
-    /// A member by id, email address or name, or a service account by id or name.
+    /// A member by id, email address or name, or a service account by id or name. Includes what their pipelines did.
     pub actor: Option<String>,
     /// Matches events of any of these kinds.
     pub kinds: Vec<EventKind>,
-    /// A project by slug or id, including its environments, and the changes of its policies and schedules.
+    /// A project by slug or id, including its environments, its break-glass sessions, and the changes of its policies
+    /// and schedules.
     pub project: Option<String>,
-    /// An environment by `project/name`, by name within `project`, or by id.
+    /// An environment by `project/name`, by name, or by id.
     pub environment: Option<String>,
     /// A cluster by slug or id, including the environments that it hosted at the time of the event.
     pub cluster: Option<String>,
@@ -35,7 +39,7 @@ pub struct AuditFilter {
     pub until: Option<Timestamp>,
     /// Matches only events that are flagged as important.
     pub prominent: bool,
-    /// Text to find in an event's subject or detail, ignoring case. A request's ID finds its events.
+    /// Words that an event must all have. A request's ID finds its events.
     pub text: Option<String>,
 }
 
@@ -44,12 +48,14 @@ pub(super) struct AuditContext {
     pub organization: OrganizationId,
     pub roster: Roster,
     pub resources: Resources,
+    pub history: Arc<TargetHistory>,
 }
 
 impl AuditContext {
     pub(super) async fn load(tx: &Tx, organization: OrganizationId) -> Result<Self, Error> {
         let roster = facts::roster(tx, organization).await?;
-        Ok(Self { organization, roster, resources: facts::resources(tx, organization).await? })
+        let resources = facts::resources(tx, organization).await?;
+        Ok(Self { organization, roster, resources, history: log::target_history(tx, organization).await? })
     }
 }
 
@@ -80,10 +86,7 @@ impl AuditFilter {
             criteria.request = Some(id);
             criteria.text = None;
         }
-        if criteria.target != Target::ORGANIZATION {
-            let facts = facts::load(tx, context.organization).await?;
-            criteria.target_events = log::protection_changes(tx, context.organization, criteria.target, &facts).await?;
-        }
+        criteria.target_events = further_events(tx, context, &criteria.targets).await?;
         Ok(Some(criteria))
     }
 
@@ -92,11 +95,12 @@ impl AuditFilter {
         kinds.sort_unstable();
         kinds.dedup();
         let actor = resolve_optional(self.actor.as_deref(), |text| context.roster.find_actor(text))?;
+        let lookup = TargetLookup { history: &context.history, resources: &context.resources };
         Some(EventCriteria {
             actor,
             kinds,
-            target: resolve_target([&self.project, &self.environment, &self.cluster], &context.resources)?,
-            target_events: Vec::new(),
+            targets: lookup.resolve([&self.project, &self.environment, &self.cluster])?,
+            target_events: BTreeSet::new(),
             request,
             session: self.session,
             from: self.from,
@@ -108,12 +112,7 @@ impl AuditFilter {
 
     /// Describes the filter in words, using current names. Returns an empty string if the filter matches everything.
     pub(super) fn describe(&self, context: &AuditContext) -> String {
-        let resources = &context.resources;
-        let project_id = non_blank(self.project.as_deref()).and_then(|text| resolve_project(text, resources));
-        let at = |text: &str| {
-            let environment = resources.environment(resolve_environment(text, project_id, resources)?)?;
-            Some(resources.name(&Target::for_environment(environment)))
-        };
+        let target = |scope, text| display_value(text, |id| context.history.name(Place::new(scope, id.parse().ok()?)));
         let kinds = self.kinds.iter().map(|kind| format!("“{}”", kind.title())).collect::<Vec<_>>().join(t!(audit.or));
         let instant = |at: Timestamp| at.format("%-d %B %Y, %H:%M UTC").to_string();
         let parts = [
@@ -124,15 +123,9 @@ impl AuditFilter {
                 }),
             ),
             (t!(audit.of_kind), non_blank(Some(&kinds)).map(str::to_owned)),
-            (
-                t!(audit.in_project),
-                display_value(&self.project, |text| resources.find_project(text).map(|found| found.slug.clone())),
-            ),
-            (t!(audit.in_environment), display_value(&self.environment, at)),
-            (
-                t!(audit.at_cluster),
-                display_value(&self.cluster, |text| resources.find_cluster(text).map(|found| found.slug.clone())),
-            ),
+            (t!(audit.in_project), target(Scope::Project, &self.project)),
+            (t!(audit.in_environment), target(Scope::Environment, &self.environment)),
+            (t!(audit.at_cluster), target(Scope::Cluster, &self.cluster)),
             (
                 t!(audit.of_request),
                 display_value(&self.request, |text| Some(format!("#{}", text.parse::<u64>().ok()?))),
@@ -159,7 +152,7 @@ fn display_value(text: &Option<String>, name: impl FnOnce(&str) -> Option<String
     Some(name(text).unwrap_or_else(|| text.to_owned()))
 }
 
-fn non_blank(text: Option<&str>) -> Option<&str> {
+pub(super) fn non_blank(text: Option<&str>) -> Option<&str> {
     text.map(str::trim).filter(|text| !text.is_empty())
 }
 
@@ -172,35 +165,21 @@ pub(crate) fn resolve_optional<T>(text: Option<&str>, find: impl FnOnce(&str) ->
     }
 }
 
-/// Resolves project, environment and cluster names to a target. Returns `None` if any of them is unknown.
-pub(crate) fn resolve_target(
-    [in_project, in_environment, at_cluster]: [&Option<String>; 3],
-    resources: &Resources,
-) -> Option<Target> {
-    let project = resolve_optional(in_project.as_deref(), |text| resolve_project(text, resources))?;
-    let environment =
-        resolve_optional(in_environment.as_deref(), |text| resolve_environment(text, project, resources))?;
-    let cluster = resolve_optional(at_cluster.as_deref(), |text| resolve_cluster(text, resources))?;
-    Some(Target { project, environment, cluster })
-}
+/// Returns the events that count as those of the targets, although they don't name them: changes of their protection,
+/// their break-glass sessions, and the deletion of an environment's project.
+async fn further_events(tx: &Tx, context: &AuditContext, targets: &[BTreeSet<Place>]) -> Result<BTreeSet<i64>, Error> {
+    let AuditContext { organization, history, .. } = context;
+    let Some((narrowest, others)) = targets.split_first() else { return Ok(BTreeSet::new()) };
+    let facts = facts::load(tx, *organization).await?;
 
-fn resolve_project(text: &str, resources: &Resources) -> Option<ProjectId> {
-    resources.find_project(text).map(|project| project.id).or_else(|| text.parse().ok())
-}
-
-fn resolve_environment(text: &str, within: Option<ProjectId>, resources: &Resources) -> Option<EnvironmentId> {
-    let found = resources.find_environment(within, text).or_else(|| resources.find_environment_path(text));
-    let found = found.or_else(|| {
-        let counting = matching_environments(text, resources).filter(|one| Some(one.project) == within);
-        governance::support::names::only(&Vec::from_iter(counting))
-    });
-    // A deleted environment can only be found by its id.
-    let id = || text.rsplit('/').next()?.trim().parse().ok();
-    found.map(|environment| environment.id).or_else(id)
-}
-
-fn resolve_cluster(text: &str, resources: &Resources) -> Option<ClusterId> {
-    resources.find_cluster(text).map(|cluster| cluster.id).or_else(|| text.parse().ok())
+    let mut events = log::protection_changes(tx, *organization, narrowest, history, &facts).await?;
+    events.extend(narrowest.iter().filter_map(|place| history.deletion(*place)).map(|one| one.event));
+    for places in others {
+        let also = log::protection_changes(tx, *organization, places, history, &facts).await?;
+        events.retain(|event| also.contains(event));
+    }
+    events.extend(history.session_events(targets).map(|(event, _)| event));
+    Ok(events.into_iter().map(u64::cast_signed).collect())
 }
 
 async fn resolve_request(tx: &Tx, organization: OrganizationId, text: &str) -> Result<Option<RequestId>, Error> {

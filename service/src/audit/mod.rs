@@ -6,6 +6,7 @@ pub(crate) mod filter;
 mod key;
 mod report;
 mod request_steps;
+pub(crate) mod targets;
 pub mod upkeep;
 mod verification;
 
@@ -14,6 +15,7 @@ pub use filter::AuditFilter;
 pub use key::{SigningKeyUnavailable, installation_key, public_key, read_key, signing_key, try_signing_key};
 pub use report::{AuditReport, report, view_report};
 pub use request_steps::request_steps;
+pub use targets::target_history;
 pub use verification::{alarm, verification, verify, verify_up_to};
 
 use crate::page::PageRequest;

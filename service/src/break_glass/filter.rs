@@ -1,15 +1,17 @@
 //! The filter for break-glass sessions, as written in URLs and API calls, and its resolution to search criteria.
 
 use crate::Caller;
-use crate::audit::filter::{resolve_optional, resolve_target, searchable_text};
+use crate::audit::filter::{resolve_optional, searchable_text};
+use crate::audit::targets::TargetLookup;
 use crate::store::break_glass::{SessionCriteria, SessionStateFilter};
 use governance::break_glass::Session;
-use governance::organization::resources::{Resources, Target};
-use governance::support::names;
+use governance::reporting::target_history::TargetHistory;
+use governance::support::search_terms::SearchTerms;
 use governance::wire::break_glass::SkippedView;
 use governance::{Facts, Place, Timestamp};
 use std::collections::BTreeSet;
 use std::str::FromStr;
+use std::sync::Arc;
 
 /// Selects sessions by their state and review status.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -80,21 +82,27 @@ pub struct BreakGlassFilter {
     pub holder: Option<String>,
     /// A project by slug or id. Matches sessions that covered anything in it.
     pub project: Option<String>,
-    /// An environment by `project/name`, by name within `project`, or by id.
+    /// An environment by `project/name`, by name, or by id.
     pub environment: Option<String>,
-    /// A cluster by slug or id, including the environments that it currently hosts.
+    /// A cluster by slug or id, including the environments that it hosted during the session.
     pub cluster: Option<String>,
     /// Earliest start time, inclusive.
     pub from: Option<Timestamp>,
     /// Latest start time, exclusive.
     pub until: Option<Timestamp>,
-    /// Text to find in the reason, the holder's name, the scope, or the skipped policies and freezes.
+    /// Words to find in the reason, the holder's name, the scope, or the skipped policies and freezes.
     pub text: Option<String>,
 }
 
 impl BreakGlassFilter {
-    /// Resolves the filter using current names. Returns `None` if it names something that doesn't exist.
-    pub(super) fn resolve(&self, caller: &Caller, facts: &Facts, now: Timestamp) -> Option<SessionSearch> {
+    /// Returns `None` if the filter names something that never existed.
+    pub(super) fn resolve(
+        &self,
+        caller: &Caller,
+        facts: &Facts,
+        history: Arc<TargetHistory>,
+        now: Timestamp,
+    ) -> Option<SessionSearch> {
         let member = |text: &str| match text {
             "me" => Some(caller.member),
             text => facts.roster.find_member(text).map(|member| member.id),
@@ -105,14 +113,12 @@ impl BreakGlassFilter {
             from: self.from,
             until: self.until,
         };
-        let target = resolve_target([&self.project, &self.environment, &self.cluster], &facts.resources)?;
-        // An environment already implies its project.
-        let project = target.project.filter(|_| target.environment.is_none()).map(Place::Project);
-        let places = [project, target.environment.map(Place::Environment), target.cluster.map(Place::Cluster)];
+        let lookup = TargetLookup { history: &history, resources: &facts.resources };
         Some(SessionSearch {
             criteria,
-            scopes: places.into_iter().flatten().map(|place| overlapping_places(place, &facts.resources)).collect(),
-            text: resolve_optional(self.text.as_deref(), searchable_text)?.map(|text| names::search_key(&text)),
+            scopes: lookup.resolve([&self.project, &self.environment, &self.cluster])?,
+            text: resolve_optional(self.text.as_deref(), searchable_text)?.as_deref().map(SearchTerms::parse),
+            history,
         })
     }
 }
@@ -122,10 +128,10 @@ impl BreakGlassFilter {
 pub(super) struct SessionSearch {
     /// The criteria that the database can evaluate.
     pub criteria: SessionCriteria,
-    /// One set of resources per filter. A session matches if its scope contains a resource from every set.
+    /// One set of resources per filter. A session matches if it covered a resource from every set.
     scopes: Vec<BTreeSet<Place>>,
-    /// The search text, normalized the same way as names.
-    pub text: Option<String>,
+    history: Arc<TargetHistory>,
+    pub text: Option<SearchTerms>,
 }
 
 impl SessionSearch {
@@ -136,27 +142,16 @@ impl SessionSearch {
 
     /// Returns whether a session from the database also matches the scope and text criteria.
     pub fn matches(&self, session: &Session, skipped: Option<&SkippedView>, facts: &Facts) -> bool {
-        let scope = &session.grant.scope;
-        let covers = self.scopes.iter().all(|places| !places.is_disjoint(scope));
-        covers && self.text.as_deref().is_none_or(|text| contains_text(text, session, skipped, facts))
+        let covers = self.scopes.iter().all(|places| self.history.covers(session.id, places));
+        covers && self.text.as_ref().is_none_or(|text| contains_text(text, session, skipped, facts))
     }
 }
 
-/// Returns the resources that overlap `place`. A session covers part of `place` if its scope contains one of them.
-fn overlapping_places(place: Place, resources: &Resources) -> BTreeSet<Place> {
-    let within =
-        resources.environments().map(Target::for_environment).filter(|target| place.contains_target(target, resources));
-    let targets = std::iter::once(place.target(resources)).chain(within);
-    targets.flat_map(|target| Place::for_target(&target, resources)).collect()
-}
-
-fn contains_text(text: &str, session: &Session, skipped: Option<&SkippedView>, facts: &Facts) -> bool {
-    let holds = |whole: &str| names::search_key(whole).contains(text);
-    holds(facts.roster.member_name(session.holder))
-        || holds(&session.reason)
-        || holds(&session.grant.describe_scope(&facts.resources))
-        || skipped.is_some_and(|skipped| {
-            skipped.policies.iter().any(|policy| holds(&policy.name))
-                || skipped.freezes.iter().any(|freeze| holds(freeze))
-        })
+fn contains_text(terms: &SearchTerms, session: &Session, skipped: Option<&SkippedView>, facts: &Facts) -> bool {
+    let scope = session.grant.describe_scope(&facts.resources);
+    let mut texts = vec![facts.roster.member_name(session.holder), &session.reason, &scope];
+    if let Some(skipped) = skipped {
+        texts.extend(skipped.policies.iter().map(|policy| &policy.name).chain(&skipped.freezes).map(String::as_str));
+    }
+    terms.matches_across(&texts)
 }

@@ -4,6 +4,7 @@ use super::filter::SessionSearch;
 use super::{BreakGlassFilter, SessionFilter, session_views};
 use crate::page::PageRequest;
 use crate::store::Tx;
+use crate::store::audit::log;
 use crate::store::break_glass::{self, SessionPosition, StoredSession};
 use crate::store::organization::facts;
 use crate::{Caller, Error, OrInternal, System};
@@ -45,7 +46,8 @@ pub(super) async fn find_page(
     filter: &BreakGlassFilter,
     seek: &PageRequest,
 ) -> Result<Page<SessionView>, Error> {
-    match filter.resolve(caller, facts, system.now()) {
+    let history = log::target_history(tx, caller.organization).await?;
+    match filter.resolve(caller, facts, history, system.now()) {
         Some(search) => load_page(tx, system, caller, facts, &search, seek).await,
         None => Ok(Page { items: Vec::new(), next: None }),
     }

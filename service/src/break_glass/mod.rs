@@ -38,7 +38,9 @@ pub(crate) use request::run_request;
 pub use review::{check_review, review};
 pub use revoke::revoke;
 pub use running::{OtherActiveSession, OwnActiveSession, VisibleActiveSessions, active_sessions};
-pub use show::{AlertedMember, FollowUpOwner, SessionDetails, details, pending_starts, requests_expiring_on_end, show};
+pub use show::{
+    AlertedMember, FollowUpOwner, SessionDetails, details, pending_starts, requests_expiring_on_end, show, show_all,
+};
 pub use start::start;
 pub use waiting::waiting_requests;
 

@@ -1,6 +1,6 @@
 //! Loads a break-glass session's details and related requests.
 
-use super::session_view;
+use super::{session_view, session_views};
 use crate::store::audit::log;
 use crate::store::break_glass;
 use crate::store::database::cache::open_requests::with_open_requests;
@@ -14,6 +14,7 @@ use governance::wire::break_glass::SessionView;
 use governance::wire::directory::TokenScope;
 use governance::wire::events::EventView;
 use governance::wire::requests::RequestView;
+use std::collections::BTreeSet;
 
 /// Limit on the listed requests to start a session. Only pending requests are listed, so there are usually few.
 const MAX_PENDING_STARTS: usize = 50;
@@ -83,6 +84,20 @@ pub async fn show(system: &System, caller: &Caller, id: BreakGlassSessionId) -> 
     let stored = break_glass::read(&tx, caller.organization, id).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     session_view(&tx, system, caller, stored, &facts).await
+}
+
+/// Returns these sessions, without their bypassed requests. Every member can see them.
+#[operation]
+pub async fn show_all(
+    system: &System,
+    caller: &Caller,
+    ids: &BTreeSet<BreakGlassSessionId>,
+) -> Result<Vec<SessionView>, Error> {
+    caller.require_scope(TokenScope::RequestsRead)?;
+    let tx = system.store.read().await?;
+    tx.permissions(caller).await?;
+    let stored = break_glass::read_many(&tx, caller.organization, ids).await?;
+    session_views(&tx, system, caller, &stored, &facts::load(&tx, caller.organization).await?).await
 }
 
 /// A session with its full history.

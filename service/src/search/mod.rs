@@ -2,8 +2,6 @@
 //!
 //! Requests are searched with the text filter of request lists. Everything else is searched in the cached facts.
 
-mod terms;
-
 use crate::page::PageRequest;
 use crate::requests::{RequestQuery, find};
 use crate::store::organization::facts;
@@ -16,7 +14,7 @@ use governance::wire::directory::TokenScope;
 use governance::wire::requests::RequestView;
 use governance::{Facts, Place};
 
-pub use terms::SearchTerms;
+use governance::support::search_terms::SearchTerms;
 
 pub const MAX_RESULTS_PER_KIND: usize = 8;
 
@@ -42,8 +40,8 @@ pub struct FoundMember {
 
 const MAX_QUERY_CHARS: usize = 200;
 
-/// Finds everything that contains all words of `text`. Requests match on their action, target, reason and requester,
-/// and everything else on its names.
+/// Finds everything that contains all words of `text`. Requests match as in the inbox, and everything else on its
+/// names.
 #[operation]
 pub async fn search(system: &System, caller: &Caller, text: &str) -> Result<SearchResults, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;

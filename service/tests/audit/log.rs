@@ -181,14 +181,14 @@ async fn event_keeps_its_cluster_when_the_environment_moves() {
 }
 
 #[tokio::test]
-async fn events_of_a_deleted_resource_are_found_by_its_id() {
+async fn events_of_a_deleted_resource_are_found_by_its_id_and_its_name() {
     let (world, cast) = world_with_cast().await;
     directory::environments::delete(&world.system, &cast.di, cast.staging, "").await.unwrap();
     let by = |text: String| AuditFilter { environment: Some(text), ..AuditFilter::default() };
     let found = event_lines(&world, &cast.di, &by(cast.staging.to_string())).await;
     let staging = "environment api / staging";
     assert_eq!(found, [format!("environment.created {staging}"), format!("environment.deleted {staging}")]);
-    assert!(event_lines(&world, &cast.di, &by("api/staging".into())).await.is_empty());
+    assert_eq!(event_lines(&world, &cast.di, &by("api/staging".into())).await, found);
 }
 
 #[tokio::test]

@@ -4,6 +4,7 @@
 use crate::support::{SampleOrganization, World, WorldTemplate, world_with_cast};
 use crate::timeline::Timeline;
 use chrono::TimeDelta;
+use governance::Place;
 use governance::event::EventKind;
 use governance::ids::{BreakGlassSessionId, RequestId};
 use governance::organization::resources::Target;
@@ -12,7 +13,7 @@ use sea_orm::sea_query::SelectStatement;
 use sea_orm::{ConnectionTrait, DatabaseBackend, Statement};
 use service::store::Tx;
 use service::store::audit::log::Cursor;
-use service::store::audit::log::search::{EventCriteria, ScanBounds, select, select_within};
+use service::store::audit::log::search::{EventCriteria, ScanBounds, scans, select, select_within};
 use service::store::organization::first_approval;
 
 async fn world_with_large_log() -> (World, SampleOrganization) {
@@ -62,10 +63,7 @@ fn has_sort(plan: &[String]) -> bool {
 async fn each_filter_uses_its_own_index_without_sorting() {
     let (world, cast) = world_with_large_log().await;
     let tx = world.system.store.read().await.unwrap();
-    let at = |project, environment, cluster| EventCriteria {
-        target: Target { project, environment, cluster },
-        ..EventCriteria::default()
-    };
+    let at = |place| EventCriteria { targets: vec![[place].into()], ..EventCriteria::default() };
     let kind = EventCriteria { kinds: vec![EventKind::RequestApproved], ..EventCriteria::default() };
     let day = EventCriteria {
         from: Some(noon() - TimeDelta::days(3)),
@@ -83,9 +81,9 @@ async fn each_filter_uses_its_own_index_without_sorting() {
         ),
         (kind.clone(), "events_organization_id_kind_sequence"),
         (EventCriteria { text: text.clone(), ..kind.clone() }, "events_organization_id_kind_sequence"),
-        (at(Some(cast.api), None, None), "events_project"),
-        (at(None, Some(cast.production), None), "events_environment"),
-        (at(None, None, Some(cast.eu_1)), "events_cluster"),
+        (at(Place::Project(cast.api)), "events_project"),
+        (at(Place::Environment(cast.production)), "events_environment"),
+        (at(Place::Cluster(cast.eu_1)), "events_cluster"),
         (
             EventCriteria { request: Some(RequestId(Timeline::request_id(99))), ..EventCriteria::default() },
             "events_request_id_sequence",
@@ -98,8 +96,8 @@ async fn each_filter_uses_its_own_index_without_sorting() {
     ] {
         let behind = Cursor::for_event(&criteria, noon() - TimeDelta::days(2), 15_000);
         for after in [None, Some(behind)] {
-            let page = select(cast.organization, &criteria, &ScanBounds { after, limit: 51 });
-            let seen = plan(&tx, &page).await;
+            let scans = scans(cast.organization, &criteria, &ScanBounds { after, limit: 51 });
+            let seen = plan(&tx, &scans[0]).await;
             assert!(!has_table_scan(&seen), "{criteria:?} behind {after:?}: {seen:#?}");
             // A request has so few events that PostgreSQL can choose to sort them.
             assert!(!has_sort(&seen) || criteria.request.is_some(), "{criteria:?} behind {after:?}: {seen:#?}");
@@ -111,18 +109,35 @@ async fn each_filter_uses_its_own_index_without_sorting() {
 }
 
 #[tokio::test]
+async fn events_of_a_persons_pipelines_are_read_in_page_order() {
+    let (world, cast) = world_with_large_log().await;
+    let member = cast.ana.member;
+    world
+        .execute_sql("INSERT INTO related_events SELECT actor_id, sequence, at, organization_id FROM events WHERE sequence > 1000")
+        .await;
+    world.execute_sql("ANALYZE").await;
+    let tx = world.system.store.read().await.unwrap();
+    for from in [None, Some(noon() - TimeDelta::days(9))] {
+        let criteria = EventCriteria { actor: Some(member), from, ..EventCriteria::default() };
+        let seen = plan(&tx, &scans(cast.organization, &criteria, &ScanBounds { after: None, limit: 51 })[1]).await;
+        assert!(!has_table_scan(&seen) && !has_sort(&seen), "{criteria:?}: {seen:#?}");
+    }
+}
+
+#[tokio::test]
 async fn combined_filters_avoid_a_table_scan() {
     let (world, cast) = world_with_large_log().await;
     let tx = world.system.store.read().await.unwrap();
     let kinds = vec![EventKind::RequestApproved, EventKind::RequestCommented, EventKind::TeamCreated];
-    let place = Target { project: Some(cast.api), ..Target::ORGANIZATION };
+    let targets = vec![[Place::Project(cast.api)].into()];
     let several = EventCriteria { kinds, ..EventCriteria::default() };
     for criteria in [
         several.clone(),
         EventCriteria { prominent: true, ..several.clone() },
         EventCriteria { actor: Some(cast.ana.member), ..several.clone() },
-        EventCriteria { target: place, actor: Some(cast.ana.member), ..EventCriteria::default() },
-        EventCriteria { target: place, from: Some(noon() - TimeDelta::days(3)), ..several },
+        EventCriteria { targets: targets.clone(), target_events: (1_001..1_200).collect(), ..several.clone() },
+        EventCriteria { targets: targets.clone(), actor: Some(cast.ana.member), ..EventCriteria::default() },
+        EventCriteria { targets, from: Some(noon() - TimeDelta::days(3)), ..several },
     ] {
         let seen = plan(&tx, &select(cast.organization, &criteria, &ScanBounds { after: None, limit: 51 })).await;
         assert!(!has_table_scan(&seen), "{criteria:?}: {seen:#?}");

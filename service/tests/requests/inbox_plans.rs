@@ -6,6 +6,7 @@ use chrono::TimeDelta;
 use governance::policy::{Mode, Policy, PolicyMatch};
 use governance::request::{STALE_AFTER, StateName};
 use governance::samples::{noon, production_gate_body};
+use governance::support::search_terms::SearchTerms;
 use governance::{ActionType, Target};
 use sea_orm::sea_query::{PostgresQueryBuilder, SqliteQueryBuilder};
 use sea_orm::{ConnectionTrait, DatabaseBackend, QueryOrder, QueryTrait, Statement};
@@ -90,7 +91,7 @@ async fn no_page_of_the_inbox_scans_a_table_and_no_tab_sorts() {
     let waiting = RequestCriteria { can_approve: Some((true, approvable)), ..pending.clone() };
     let mine = RequestCriteria { requester: Some(cast.ana.member), ..RequestCriteria::default() };
     let (api, production) = (vec![cast.api.0], vec![cast.production.0]);
-    let text = TextQuery { input: "part 13 of".into(), ..TextQuery::default() };
+    let text = TextQuery { terms: SearchTerms::parse("part 13 of"), ..TextQuery::default() };
     for criteria in [
         waiting.clone(),
         pending.clone(),
@@ -217,7 +218,7 @@ async fn search_for_rare_text_matches_the_sql_query_on_every_page() {
         // Simulate another process, whose search index is still empty.
         let store = Store::connect(&world.database.url).await.unwrap();
         let tx = store.read().await.unwrap();
-        let text = Some(TextQuery { input: "rare".into(), number: Some(10_501), ..TextQuery::default() });
+        let text = Some(TextQuery { terms: SearchTerms::parse("rare"), number: Some(10_501), ..TextQuery::default() });
         for states in [RequestStateFilter::All, RequestStateFilter::Pending, RequestStateFilter::Decided] {
             let criteria = RequestCriteria { states, text: text.clone(), ..RequestCriteria::default() };
             for order in Order::ALL {
@@ -259,7 +260,7 @@ async fn in_memory_search_index_is_reloaded_after_an_erasure() {
     };
     let found = async |tx: &Tx| {
         let criteria = RequestCriteria {
-            text: Some(TextQuery { input: "rare".into(), ..TextQuery::default() }),
+            text: Some(TextQuery { terms: SearchTerms::parse("rare"), ..TextQuery::default() }),
             ..RequestCriteria::default()
         };
         let part = RequestPageSpec { order: Order::Oldest, after: None, limit: 51 };

@@ -9,6 +9,7 @@ use governance::organization::resources::Target;
 use governance::request::{Basis, Verdict};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, ConnectionTrait, DatabaseBackend, EntityTrait, QueryFilter, Set};
+use serde_json::json;
 use service::store::entities::{events, organizations};
 use service::store::{Store, Tx};
 use uuid::Uuid;
@@ -75,9 +76,11 @@ impl Timeline<'_> {
         let rare = [100, 5_000, 9_900].contains(&newer_count);
         let turn = usize::try_from(newer_count).unwrap();
         let actor = if rare { self.actors[0] } else { self.actors[1 + turn % (self.actors.len() - 1)] };
-        let place = self.places[turn / 5 % self.places.len()];
-        let detail =
-            if rare { EventDetail::OrganizationChanged { change: "rare".into() } } else { sample_event(newer_count) };
+        let (place, detail) = match organization_wide_event(newer_count) {
+            Some(detail) => (Target::ORGANIZATION, detail),
+            None => (self.places[turn / 5 % self.places.len()], sample_event(newer_count)),
+        };
+        let detail = if rare { EventDetail::OrganizationChanged { change: "rare".into() } } else { detail };
         let session = Self::session_id(newer_count);
         events::ActiveModel {
             id: Set(Uuid::now_v7()),
@@ -100,6 +103,24 @@ impl Timeline<'_> {
             erased: Set(None),
         }
     }
+}
+
+/// Returns the events that every target's log has, although they name none: a session's start and end, and a binding's change.
+fn organization_wide_event(newer_count: i64) -> Option<EventDetail> {
+    let (kind, detail) = match newer_count % EVENTS_BETWEEN_SESSION_STARTS {
+        1 => ("break_glass.expired", json!({ "seconds": 1_200 })),
+        19 => {
+            let (actions, until) = (["release.deploy"], governance::samples::noon());
+            let scope = "the organization";
+            (
+                "break_glass.started",
+                json!({ "reason": "Outage", "actions": actions, "scope": scope, "tokens": 0, "until": until, "number": 1 }),
+            )
+        }
+        1_001 => ("binding.changed", json!({ "place": "the organization", "mode": "enforce" })),
+        _ => return None,
+    };
+    Some(serde_json::from_value(json!({ "kind": kind, "detail": detail })).unwrap())
 }
 
 fn sample_event(newer_count: i64) -> EventDetail {

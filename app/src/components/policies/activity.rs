@@ -1,11 +1,12 @@
-//! The card that says when policies were saved, bound, put into test mode and unbound.
+//! The card that says when policies were saved, bound, put into test mode and unbound, and when break-glass skipped them.
 
+use governance::event::EventKind;
 use governance::wire::Page;
 use governance::wire::events::EventView;
 use leptos::prelude::*;
 use words::view;
 
-use crate::components::events::{icon_and_tone, version_difference};
+use crate::components::events::{icon_and_tone, is_about_session, version_difference};
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{Card, Pagination, Timeline, TimelineItem};
 use crate::moment::Moment;
@@ -30,16 +31,21 @@ pub fn ChangeHistory(
         });
         // The deletion of a project ends its bindings, and its sentence doesn't name it.
         let project = event.subject.strip_prefix("project").unwrap_or_default();
-        let words = match event.subject.split_once(' ').filter(|_| has_subjects) {
-            Some((kind, name)) if event.sentence.contains(&format!("the {kind}")) => {
-                event.sentence.replacen(&format!("the {kind}"), name, 1)
-            }
-            Some((_, name)) => format!("{} ({name})", event.sentence),
-            None => format!("{}{project}", event.sentence),
+        let words = if is_about_session(event) || event.kind == Some(EventKind::BreakGlassBypassed) {
+            event.sentence.clone()
+        } else if has_subjects {
+            event.sentence_with_subject()
+        } else {
+            format!("{}{project}", event.sentence)
         };
         let words = reveal_hidden(&words).0;
+        let session = event.session.as_ref().filter(|_| is_about_session(event)).map(|session| {
+            let title = t!(audit.session_title, name = reveal_hidden(&session.holder.name).0);
+            view! { " · " <a class="link" href=format!("/break-glass/{}", session.id)>{title}</a> }
+        });
         let sentence =
-            view! { <strong>{reveal_hidden(&event.actor_name()).0}</strong> " " {words} {request} }.into_any();
+            view! { <strong>{reveal_hidden(&event.actor_name()).0}</strong> " " {words} {request} {session} }
+                .into_any();
         view! { <TimelineItem icon tone prominent=event.prominent sentence time=moment.full_date(event.at)>{difference}</TimelineItem> }
     };
     let items = events.items.iter().map(item).collect_view();

@@ -1,10 +1,11 @@
-//! Adds the events of a fetched audit page to the displayed ones. Only a folded change that grows moves, so the focus,
-//! selected text and open details stay.
+//! Adds the events of a fetched audit page to the displayed ones. Only a folded change or a session that grows moves,
+//! so the focus, selected text and open details stay.
 //!
 //! A list has a `section[data-day]` for each day. Its `.day-events` holds groups: a `.hazard` for the events of one
 //! break-glass session, or a plain `.timeline`.
 
 use leptos::prelude::*;
+use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::Element;
 
 use crate::islands::dom::{self, attribute};
@@ -17,6 +18,7 @@ pub(super) const STEPS_LINK: &str = "a[data-events]";
 pub(super) const SESSION_LINK: &str = ".hazard-says a";
 pub(super) const DAY: &str = "section[data-day]";
 const GROUP: &str = ".day-events > *";
+const BAND: &str = ".day-events > .hazard";
 
 /// Returns the numbers of the events inside an element, also of those that no row has loaded yet.
 pub(super) fn event_numbers(parent: &Element) -> Vec<u64> {
@@ -43,10 +45,29 @@ pub(super) fn append_older(list: &Element, page: &Element) {
 }
 
 fn append_group(groups: &Element, group: &Element) {
-    match groups.last_element_child().filter(|last| is_plain(last) && is_plain(group)) {
-        Some(last) => dom::find_all_in::<Element>(group, ROW).iter().for_each(|event| _ = last.append_child(event)),
+    let shown = if is_plain(group) { groups.last_element_child().filter(is_plain) } else { find_band(groups, group) };
+    match shown.and_then(|shown| timeline(&shown)) {
+        Some(shown) => move_items(group, &shown),
         None => _ = groups.append_child(group),
     }
+}
+
+/// Appends a group's rows, and the lines between them, to a timeline.
+fn move_items(group: &Element, to: &Element) {
+    while let Some(item) = timeline(group).and_then(|from| from.first_element_child()) {
+        if to.append_child(&item).is_err() {
+            break;
+        }
+    }
+}
+
+fn timeline(group: &Element) -> Option<Element> {
+    if is_plain(group) { Some(group.clone()) } else { dom::find_in(group, ".timeline") }
+}
+
+/// Returns the band inside `parent` that has the same session as `band`.
+fn find_band(parent: &Element, band: &Element) -> Option<Element> {
+    dom::find_all_in::<Element>(parent, BAND).into_iter().find(|other| session(other) == session(band))
 }
 
 /// Prepends the events of the newest page that aren't displayed yet, and returns their number. Returns `None` if that
@@ -63,6 +84,9 @@ pub(super) fn prepend_newer(list: &Element, page: &Element) -> Option<usize> {
     while let Some((index, _)) = new.iter().map(sequence).enumerate().min_by_key(|(_, sequence)| *sequence) {
         clear_empty_state(list);
         prepend_event(list, &new.swap_remove(index));
+    }
+    for shown in dom::find_all_in::<Element>(list, BAND) {
+        find_band(page, &shown).and_then(|band| copy_part(&band, &shown, ".hazard-story"));
     }
     // After midnight, "Today" becomes "Yesterday".
     for day in dom::find_all_in::<Element>(page, DAY) {
@@ -97,19 +121,37 @@ fn prepend_event(list: &Element, event: &Element) -> Option<()> {
         None => prepend_empty_copy(list, &day, GROUP)?,
     };
     let groups: Element = dom::find_in(&shown_day, ".day-events")?;
-    let shown_group = match session(&group) {
-        None => groups.first_element_child().filter(is_plain),
-        id => dom::find_all_in::<Element>(&shown_day, GROUP).into_iter().find(|shown| session(shown) == id),
+    let shown_group = if is_plain(&group) {
+        groups.first_element_child().filter(is_plain)
+    } else {
+        find_band(&groups, &group).inspect(|band| _ = move_to_top(&groups, band))
     };
     let shown_group = shown_group.or_else(|| prepend_empty_copy(&groups, &group, ".timeline > li"))?;
-    // A banner sums up its group's events, so it's only right if the fetched group reaches as far back.
+    // A band's colour depends on its events, so it's only right if the fetched group reaches as far back.
     let oldest = |group| dom::find_all_in::<Element>(group, ROW).iter().map(sequence).min();
     if oldest(&shown_group).is_none_or(|shown| oldest(&group) <= Some(shown)) {
-        copy_part(&group, &shown_group, ".hazard-story");
         shown_group.set_class_name(&group.class_name());
     }
-    let timeline = if is_plain(&shown_group) { shown_group } else { dom::find_in(&shown_group, ".timeline")? };
+
+    let timeline = timeline(&shown_group)?;
+    if let Some(between) = event.next_element_sibling().filter(|next| next.class_list().contains("event-between")) {
+        timeline.prepend_with_node_1(&between).ok()?;
+    }
     timeline.prepend_with_node_1(event).ok()
+}
+
+/// Moves a band to the top of its day, and joins the rows that it stood between.
+fn move_to_top(groups: &Element, band: &Element) -> Option<()> {
+    let above = band.previous_element_sibling()?;
+    let focused = document().active_element();
+    if let Some(below) = band.next_element_sibling().filter(|below| is_plain(&above) && is_plain(below)) {
+        move_items(&below, &above);
+        below.remove();
+    }
+    groups.prepend_with_node_1(band).ok()?;
+    // Moving an element takes its focus.
+    dom::focus(&focused?.dyn_into().ok()?, false);
+    Some(())
 }
 
 /// Prepends a copy of `original` without the parts that match `content`, and returns it.

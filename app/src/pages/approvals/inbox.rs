@@ -211,7 +211,7 @@ fn pagination(query: &InboxQuery, next: Option<&str>, count: usize) -> Option<An
 
 fn period_and_export(query: &InboxQuery, moment: Moment) -> AnyView {
     let period = period_menu(query.days, moment, |days| query.url_for_days(days));
-    let href = query.export_url(moment.in_organization().zone);
+    let href = query.export_url(moment.zone);
     view! {
         {period}
         <span id="inbox-export" data-part=""><LinkButton href icon=Glyph::Download>{t!(inbox.export)}</LinkButton></span>

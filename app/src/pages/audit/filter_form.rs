@@ -75,7 +75,7 @@ pub fn export_menu(query: &AuditQuery, verification: &VerificationView, moment: 
         }
     };
     let formats = Format::ALL.map(|format| {
-        let href = query.export_url(format, moment.in_organization().zone);
+        let href = query.export_url(format, moment.zone);
         let hint = match (format, filter_labels.is_empty()) {
             (Format::Csv, _) => t!(audit.csv_hint),
             (Format::Jsonl, true) => t!(audit.signed_hint),
@@ -96,9 +96,8 @@ pub fn export_menu(query: &AuditQuery, verification: &VerificationView, moment: 
         }
     });
     let quarters = [Period::LastQuarter, Period::ThisQuarter].map(|period| {
-        let days = period.days(moment.in_organization().today()).unwrap_or_default();
-        let href = InboxQuery { view: InboxTab::Decided, days, ..InboxQuery::default() }
-            .export_url(moment.in_organization().zone);
+        let days = period.days(moment.today()).unwrap_or_default();
+        let href = InboxQuery { view: InboxTab::Decided, days, ..InboxQuery::default() }.export_url(moment.zone);
         view! {
             <MenuItem href icon=Glyph::Download>
                 <span class="menu-words">{period.title()} <small>{t!(audit.export_requests_hint)}</small></span>

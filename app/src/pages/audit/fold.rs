@@ -50,8 +50,8 @@ impl EventRow {
         events.into_iter().map(|event| Self::new(event, RowKind::Event)).collect()
     }
 
-    /// A closed row shows one important event. So further ones get their own rows. `steps` are those of the
-    /// [`cut_requests`], the newest first.
+    /// A closed row shows its request's important steps, and one important change. So further changes get their own
+    /// rows. `steps` are those of the [`cut_requests`], the newest first.
     pub fn folded(events: Vec<EventView>, steps: Vec<EventView>) -> Vec<Self> {
         let mut rows: Vec<Self> = Vec::new();
         let mut positions = BTreeMap::new();
@@ -69,7 +69,9 @@ impl EventRow {
             let position = foldable_request(&event).map(|id| *positions.entry(id).or_insert(rows.len()));
             let kind = if position == Some(rows.len()) { RowKind::Request } else { RowKind::Event };
             match position.and_then(|position| rows.get_mut(position)) {
-                Some(row) if !is_highlighted(&event) || row.important().is_none() => row.events.push(event),
+                Some(row) if !is_important_change(&event) || !row.events.iter().any(is_important_change) => {
+                    row.events.push(event)
+                }
                 _ => rows.push(Self::new(event, kind)),
             }
         }
@@ -93,8 +95,8 @@ impl EventRow {
         &self.events
     }
 
-    fn important(&self) -> Option<&EventView> {
-        self.events.iter().find(|event| is_highlighted(event))
+    fn important(&self) -> impl Iterator<Item = &EventView> {
+        self.events.iter().filter(|event| is_highlighted(event))
     }
 
     /// Returns the ID of the row's element. The timeline's island reads the number at its end.
@@ -102,7 +104,7 @@ impl EventRow {
         format!("{}-{}", if self.kind == RowKind::Event { "event" } else { "change" }, self.newest().sequence)
     }
 
-    /// `shown_reasons` are those of the starts of the row's break-glass session that are in view.
+    /// `shown_reasons` are those of the row's break-glass session that are in view already.
     pub fn render(&self, moment: Moment, shown_reasons: &[&str]) -> AnyView {
         let newest = self.newest();
         match (self.kind, &newest.request) {
@@ -132,13 +134,11 @@ impl EventRow {
             {reveal_hidden(&story.latest()).0}
         };
         let sentence = sentence.into_any();
-        let (icon, tone) = icon_and_tone(self.important().unwrap_or(newest));
-        let prominent = self.important().is_some();
-        let important = self.important().map(|event| important_line(event, story));
-        let justification = match self.important() {
-            Some(event) if event.kind == Some(EventKind::BreakGlassBypassed) => event.text.clone(),
-            _ => None,
-        };
+        let (icon, tone) = icon_and_tone(self.important().next().unwrap_or(newest));
+        let prominent = self.important().next().is_some();
+        let important = self.important().map(|event| important_line(event, story)).collect_view();
+        let bypass = self.important().find(|event| event.kind == Some(EventKind::BreakGlassBypassed));
+        let justification = bypass.and_then(|event| event.text.clone());
         let justification = justification.filter(|text| !shown_reasons.contains(&text.as_str()));
         let justification = justification.map(|text| view! { <div class="quote"><PlainText text /></div> });
         let steps = self.steps(summary, &format!("request={}", request.number));
@@ -180,14 +180,13 @@ impl EventRow {
 /// Shows an important event while its row is closed, with its own time.
 fn important_line(event: &EventView, story: Story) -> AnyView {
     let is_in_first_line = event.sequence == story.events[0].sequence && begun_state(event).is_none();
-    let mut parts = Vec::new();
-    if is_change(event) {
-        parts.push(event.readable_subject(&actions::known()));
-    }
-    if !is_in_first_line {
-        parts.push(format!("{} ({})", event.headline(), story.when(event)));
-    }
-    let text = reveal_hidden(&parts.join(": ")).0;
+    let text = match (is_change(event), is_in_first_line) {
+        (true, true) => event.readable_subject(&actions::known()),
+        (true, false) => format!("{} ({})", event.headline_with_subject(), story.when(event)),
+        (false, true) => String::new(),
+        (false, false) => format!("{} ({})", event.headline(), story.when(event)),
+    };
+    let text = reveal_hidden(&text).0;
     let badge = highlight_badge(event);
     let difference = version_difference(event);
     view! { <p class="event-about">{badge} <span>{text}</span></p> {difference} }.into_any()
@@ -225,6 +224,10 @@ pub fn cut_requests(events: &[EventView]) -> Vec<RequestId> {
     let openings = events.iter().filter(|event| event.kind == Some(EventKind::RequestOpened));
     let whole = BTreeSet::from_iter(openings.filter_map(request));
     all.difference(&whole).copied().collect()
+}
+
+fn is_important_change(event: &EventView) -> bool {
+    is_highlighted(event) && is_change(event)
 }
 
 fn foldable_request(event: &EventView) -> Option<RequestId> {

@@ -1,12 +1,15 @@
 //! The audit log page, with its filters, exports and verification status.
 
+use std::collections::BTreeSet;
+
 use governance::wire::Page;
 use governance::wire::audit::VerificationView;
+use governance::wire::break_glass::SessionView;
 use governance::wire::events::EventView;
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::page::PageRequest;
-use service::{Caller, System, audit};
+use service::{Caller, System, audit, break_glass};
 use words::view;
 
 use super::days::EventDays;
@@ -28,6 +31,7 @@ struct AuditPageData {
     results: Page<EventView>,
     folded: bool,
     steps: Vec<EventView>,
+    sessions: Vec<SessionView>,
     choices: FilterChoices,
     verification: VerificationView,
     moment: Moment,
@@ -44,9 +48,12 @@ pub fn AuditPage() -> impl IntoView {
             let (results, folded) = load_events(&system, &caller, &query, moment).await?;
             let cut = cut_requests(&results.items);
             let steps = if cut.is_empty() { Vec::new() } else { audit::request_steps(&system, &caller, &cut).await? };
-            let choices = FilterChoices::load(&system, &caller).await?;
+            let sessions = load_sessions(&system, &caller, &results.items).await?;
+            let history = audit::target_history(&system, &caller).await?;
+            let selected = query.resource.iter().map(|resource| resource.name_or_id.as_str());
+            let choices = FilterChoices::load(&system, &caller).await?.with_deleted(&history, selected, moment);
             let verification = audit::verification(&system, &caller).await?;
-            Ok::<_, AppError>(AuditPageData { query, results, folded, steps, choices, verification, moment })
+            Ok::<_, AppError>(AuditPageData { query, results, folded, steps, sessions, choices, verification, moment })
         },
         render_page,
     )
@@ -81,8 +88,16 @@ async fn load_events(
     Ok((results, true))
 }
 
+async fn load_sessions(system: &System, caller: &Caller, events: &[EventView]) -> Result<Vec<SessionView>, AppError> {
+    let ids = BTreeSet::from_iter(events.iter().filter_map(|event| Some(event.session.as_ref()?.id)));
+    if ids.is_empty() {
+        return Ok(Vec::new());
+    }
+    Ok(break_glass::show_all(system, caller, &ids).await?)
+}
+
 fn render_page(data: AuditPageData) -> impl IntoView {
-    let AuditPageData { query, results, folded, steps, choices, verification, moment } = data;
+    let AuditPageData { query, results, folded, steps, sessions, choices, verification, moment } = data;
     let newest = query.after.as_ref().map(|_| query.page_url(None));
     let older = results.next.as_deref().map(|next| query.page_url(Some(next)));
     let (count, is_search) = (results.items.len(), query.text.is_some());
@@ -92,7 +107,7 @@ fn render_page(data: AuditPageData) -> impl IntoView {
     let export = export_menu(&query, &verification, moment);
     let announcement = t!(audit.events, count);
     let list = match (results.items.is_empty(), older.clone()) {
-        (false, _) => view! { <EventDays events=results.items moment folded steps /> }.into_any(),
+        (false, _) => view! { <EventDays events=results.items moment folded steps sessions /> }.into_any(),
         (true, Some(older)) => view! {
             <EmptyState icon=Glyph::Search title=t!(audit.search_paused_title) text=t!(audit.search_paused_text)>
                 <LinkButton href=older>{t!(audit.search_older)}</LinkButton>

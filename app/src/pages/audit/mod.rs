@@ -8,6 +8,7 @@ mod kinds;
 mod log;
 mod overview;
 mod report;
+mod session_band;
 mod story;
 mod tabs;
 mod verify;

@@ -15,7 +15,8 @@ use crate::kit::{
 };
 use crate::moment::Moment;
 use crate::pages::filters::{
-    DayRange, FROM, FilterChoices, UNTIL, format_timestamp, ignored_filters_notice, period_menu, unknown_name_notices,
+    DayRange, FROM, FilterChoices, UNTIL, choice_label, format_timestamp, ignored_filters_notice, period_menu,
+    unknown_name_notices,
 };
 use crate::pages::link::link;
 use crate::session::{caller, system};
@@ -58,9 +59,14 @@ impl ReportQuery {
         Self { targets, ..Self::default() }.page_url(self.days)
     }
 
-    fn active_filters(&self) -> Vec<ActiveFilter> {
+    fn target_values(&self) -> [&str; 3] {
+        self.targets.each_ref().map(|value| value.as_deref().unwrap_or_default())
+    }
+
+    fn active_filters(&self, choices: &FilterChoices) -> Vec<ActiveFilter> {
+        let choices = choices.targets(self.target_values());
         let filter = |(target, value): (usize, &Option<String>)| {
-            let label = format!("{}: {}", TARGET_LABELS[target].0, reveal_hidden(value.as_deref()?).0);
+            let label = format!("{}: {}", TARGET_LABELS[target].0, choice_label(&choices[target], value.as_deref()?));
             Some(ActiveFilter::new(label, self.url_without(target)))
         };
         self.targets.iter().enumerate().filter_map(filter).collect()
@@ -77,13 +83,14 @@ impl ReportQuery {
         format!("{COMMAND}{}", flags.collect::<String>())
     }
 
-    /// A file has the organization's days, so that it's the same for everyone.
+    /// A file has the page's period and time zone.
     fn download_url(&self, format: ReportFormat, moment: Moment) -> String {
-        let [from, until] = self.days.instants(moment.in_organization().zone).map(format_timestamp);
+        let [from, until] = self.days.instants(moment.zone).map(format_timestamp);
+        let zone = ("timezone", Some(moment.zone.name().to_owned()));
         let bom = (format == ReportFormat::Csv).then(|| "true".to_owned());
         self.url(
             "/api/v1/audit-events/report",
-            &[("format", Some(format.key().to_owned())), ("bom", bom), (FROM, from), (UNTIL, until)],
+            &[("format", Some(format.key().to_owned())), ("bom", bom), (FROM, from), (UNTIL, until), zone],
         )
     }
 }
@@ -105,7 +112,10 @@ pub fn ReportPage() -> impl IntoView {
         [selection.from, selection.until] = query.days.instants(moment.zone);
         [selection.project, selection.environment, selection.cluster] = query.targets.clone();
         let report = audit::view_report(&system, &caller, selection).await?.report.in_zone(moment.zone);
-        Ok::<_, AppError>(Some((query, report, FilterChoices::load(&system, &caller).await?, moment)))
+        let history = audit::target_history(&system, &caller).await?;
+        let selected = query.target_values().into_iter();
+        let choices = FilterChoices::load(&system, &caller).await?.with_deleted(&history, selected, moment);
+        Ok::<_, AppError>(Some((query, report, choices, moment)))
     };
     page::load_in_frame(load, |data| {
         view! {
@@ -124,7 +134,7 @@ fn render(query: &ReportQuery, report: &Report, choices: &FilterChoices, moment:
         let href = query.url_without(1);
         view! { <Notice tone=Tone::Warn title=reveal_hidden(sentence).0><a class="link" href=href>{t!(audit.report_all_environments)}</a></Notice> }
     });
-    let filters = query.active_filters();
+    let filters = query.active_filters(choices);
     let clear = ReportQuery::default().page_url(query.days);
     view! {
         <div class="page">
@@ -178,8 +188,8 @@ fn limits_and_scope(report: &Report, command: String) -> AnyView {
 
 /// Renders a form that waits for its button, because each report reads the whole log.
 fn filter_form(query: &ReportQuery, choices: &FilterChoices, moment: Moment) -> AnyView {
-    let values = query.targets.each_ref().map(|value| value.as_deref().unwrap_or_default());
-    let selects = choices.target_names(values).into_iter().enumerate().map(|(index, choices)| {
+    let values = query.target_values();
+    let selects = choices.targets(values).into_iter().enumerate().map(|(index, choices)| {
         let (label, blank) = TARGET_LABELS[index];
         let selected = values[index].to_owned();
         view! { <Select name=TARGET_FIELDS[index] label blank choices selected /> }

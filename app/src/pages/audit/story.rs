@@ -6,7 +6,6 @@ use governance::organization::people::summarize_names;
 use governance::request::{Basis, Verdict};
 use governance::wire::events::EventView;
 
-use crate::actions;
 use crate::components::events::{is_change, is_highlighted, proposed_change};
 use crate::components::requests::badges::state_appearance;
 use crate::moment::Moment;
@@ -95,7 +94,7 @@ impl Story<'_> {
         let Some(first) = changes.first() else { return self.events.iter().filter_map(proposed_change).collect() };
         let mut parts = Vec::new();
         if changes.iter().all(|change| !is_highlighted(change)) {
-            parts.push(format!("{}: {}", first.readable_subject(&actions::known()), first.sentence));
+            parts.push(first.headline_with_subject());
         }
         if changes.len() > 1 {
             parts.push(t!(audit.more_changes, count = changes.len() - 1));

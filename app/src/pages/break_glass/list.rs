@@ -98,7 +98,7 @@ fn render_page(data: SessionsPageData) -> impl IntoView {
     });
     let record = can_record
         .then(|| view! { <LinkButton href="/break-glass/record">{t!(break_glass_record.button)}</LinkButton> });
-    let export = view! { <LinkButton href=query.export_url(moment.in_organization().zone) icon=Glyph::Download>{t!(break_glass.export)}</LinkButton> };
+    let export = view! { <LinkButton href=query.export_url(moment.zone) icon=Glyph::Download>{t!(break_glass.export)}</LinkButton> };
     let form = filter_form(&query, &choices, moment);
     let filters = active_filters(&query, &choices);
     let first = query.after.as_ref().map(|_| query.page_url(None));

@@ -1,17 +1,24 @@
 //! The members and resources that filter selects offer.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use governance::policy::Scope;
+use governance::policy::{Place, Scope};
+use governance::reporting::target_history::TargetHistory;
 use governance::support::names;
 use governance::wire::Ref;
 use governance::wire::directory::{ClusterView, MemberView, ProjectView};
 use service::page::PageRequest;
 use service::{Caller, Error, System, directory, service_accounts};
+use uuid::Uuid;
 
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::components::resources::cluster_label;
 use crate::kit::Choice;
+use crate::moment::Moment;
+
+/// Deleted previews pile up. A link or a name still finds the older ones.
+const MAX_DELETED_ENVIRONMENTS: usize = 100;
 
 /// An organization's members, service accounts and resources, as options for filters.
 pub struct FilterChoices {
@@ -19,6 +26,8 @@ pub struct FilterChoices {
     service_accounts: Vec<Ref>,
     projects: Vec<ProjectView>,
     clusters: Vec<ClusterView>,
+    /// Each with its label, the last deleted first.
+    deleted: Vec<(Place, String)>,
 }
 
 impl FilterChoices {
@@ -29,7 +38,32 @@ impl FilterChoices {
             service_accounts: service_accounts::names(system, caller).await?,
             projects: directory::projects::list(system, caller).await?,
             clusters: directory::clusters::list(system, caller).await?,
+            deleted: Vec::new(),
         })
+    }
+
+    /// Adds the deleted targets. Those whose IDs are `selected` are always among them.
+    pub fn with_deleted<'a>(
+        mut self,
+        history: &TargetHistory,
+        selected: impl Iterator<Item = &'a str>,
+        moment: Moment,
+    ) -> Self {
+        let selected = Vec::from_iter(selected.map(|text| text.parse().ok()));
+        let mut deleted = Vec::from_iter(history.deleted());
+        deleted.sort_by_key(|(_, deletion)| Reverse(*deletion));
+
+        let mut environments = 0;
+        for (place, deletion) in deleted {
+            environments += usize::from(place.scope() == Scope::Environment);
+            let is_too_old = place.scope() == Scope::Environment && environments > MAX_DELETED_ENVIRONMENTS;
+            if !is_too_old || selected.contains(&place.id()) {
+                let name = reveal_hidden(&history.name(place).unwrap_or_default()).0;
+                let day = moment.local(deletion.at).format("%-d %b %Y");
+                self.deleted.push((place, t!(filters.deleted_target, name, day)));
+            }
+        }
+        self
     }
 
     /// Returns the members as options whose values are IDs. `selected` is always among them.
@@ -45,17 +79,44 @@ impl FilterChoices {
         )
     }
 
-    /// Returns the names of projects, of environments and of clusters as options, each with its `selected` one.
-    pub fn target_names(&self, [project, environment, cluster]: [&str; 3]) -> [Vec<Choice>; 3] {
-        let plain = |name: &String| Choice::new(name.clone(), name.clone());
+    /// Returns the options for a project, an environment and a cluster, each with its `selected` one. The values are
+    /// IDs, except for the names that select an environment in every project.
+    pub fn targets(&self, [project, environment, cluster]: [&str; 3]) -> [Vec<Choice>; 3] {
+        let names = environment_name_choices(&self.projects, &self.clusters);
+        let names = names.into_iter().map(|name| name.group(t!(filters.in_every_project)));
         [
-            with_selected(project, self.projects.iter().map(|one| plain(&one.slug)).collect()),
-            with_selected(environment, environment_name_choices(&self.projects, &self.clusters)),
-            with_selected(
-                cluster,
-                self.clusters.iter().map(|one| Choice::new(&one.slug, cluster_label(one))).collect(),
-            ),
+            with_selected(project, self.of_scope(Scope::Project)),
+            with_selected(environment, names.chain(self.of_scope(Scope::Environment)).collect()),
+            with_selected(cluster, self.of_scope(Scope::Cluster)),
         ]
+    }
+
+    /// Returns the existing targets of a scope, and then the deleted ones. The values are IDs.
+    fn of_scope(&self, scope: Scope) -> Vec<Choice> {
+        let mut choices = Vec::new();
+        let mut add =
+            |id: Uuid, label: String, group: &str| choices.push(Choice::new(id.to_string(), label).group(group));
+        match scope {
+            Scope::Organization => {}
+            Scope::Project => self.projects.iter().for_each(|one| add(one.id, one.slug.clone(), t!(filters.projects))),
+            Scope::Cluster => {
+                self.clusters.iter().for_each(|one| add(one.id, cluster_label(one), t!(filters.clusters)))
+            }
+            Scope::Environment => {
+                for one in self.projects.iter().flat_map(|project| &project.environments) {
+                    add(one.id, format!("{} / {}", one.project.name, one.name), t!(filters.environments));
+                }
+            }
+        }
+        let group = match scope {
+            Scope::Project => t!(filters.deleted_projects),
+            Scope::Cluster => t!(filters.deleted_clusters),
+            _ => t!(filters.deleted_environments),
+        };
+        for (place, label) in self.deleted.iter().filter(|(place, _)| place.scope() == scope) {
+            add(place.id().unwrap_or_default(), label.clone(), group);
+        }
+        choices
     }
 
     fn member_choices(&self) -> impl Iterator<Item = Choice> {
@@ -66,21 +127,14 @@ impl FilterChoices {
     ///
     /// The values use IDs, as links from events do, so that renaming a slug doesn't break URLs.
     pub fn resources(&self, selected: &str) -> Vec<Choice> {
-        let project = |one: &ProjectView| {
-            Choice::new(format!("project:{}", one.id), one.slug.clone()).group(t!(filters.projects))
+        let of_scope = |scope: Scope| {
+            let choices = self.of_scope(scope).into_iter();
+            choices.map(move |choice| Choice { value: format!("{scope}:{}", choice.value), ..choice })
         };
-        let environments = |project: &ProjectView| {
-            let slug = project.slug.clone();
-            let choice = move |id: String, name: &str| {
-                Choice::new(format!("environment:{id}"), format!("{slug} / {name}")).group(t!(filters.environments))
-            };
-            project.environments.iter().map(move |one| choice(one.id.to_string(), &one.name)).collect::<Vec<_>>()
-        };
-        let cluster = |one: &ClusterView| {
-            Choice::new(format!("cluster:{}", one.id), cluster_label(one)).group(t!(filters.clusters))
-        };
-        let (projects, clusters) = (self.projects.iter().map(project), self.clusters.iter().map(cluster));
-        with_selected(selected, projects.chain(self.projects.iter().flat_map(environments)).chain(clusters).collect())
+        with_selected(
+            selected,
+            [Scope::Project, Scope::Environment, Scope::Cluster].into_iter().flat_map(of_scope).collect(),
+        )
     }
 }
 
@@ -160,8 +214,13 @@ mod tests {
             counts_as: None,
         };
         let service_accounts = vec![Ref::new(uuid::Uuid::from_u128(2), "Deployments")];
-        let choices =
-            FilterChoices { members: vec![member], service_accounts, projects: Vec::new(), clusters: Vec::new() };
+        let choices = FilterChoices {
+            members: vec![member],
+            service_accounts,
+            projects: Vec::new(),
+            clusters: Vec::new(),
+            deleted: Vec::new(),
+        };
         let labels = |choices: Vec<Choice>| choices.into_iter().map(|choice| choice.label).collect::<Vec<_>>();
         assert_eq!(labels(choices.actors("")), ["Zoe", "Deployments"]);
         assert_eq!(labels(choices.members("")), ["Zoe"]);

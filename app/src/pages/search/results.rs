@@ -3,9 +3,10 @@
 use governance::Place;
 use governance::ids::OrganizationId;
 use governance::organization::action::CustomAction;
+use governance::support::search_terms::SearchTerms;
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
-use service::search::{FoundMember, MAX_RESULTS_PER_KIND, SearchResults, SearchTerms};
+use service::search::{FoundMember, MAX_RESULTS_PER_KIND, SearchResults};
 use words::view;
 
 use super::site_pages::{SitePage, visible_pages};

@@ -43,9 +43,11 @@ use crate::delivery::pipelines::{JobLink, Origin};
 use crate::event::EventKind;
 use crate::ids::{MemberId, TokenId};
 use crate::organization::grants::AccessScope;
+use crate::organization::resources::Place;
 use crate::payloads::payload::Digest;
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// The member of an event's detail that holds its evidence.
 pub const FIELD: &str = "evidence";
@@ -139,6 +141,9 @@ pub struct Evidence {
     /// The arranged approvals whose rights no earlier event has pointed out.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) arranged: Vec<ArrangedApproval>,
+    /// The places that a break-glass session covers from this start on.
+    #[serde(rename = "sessionScope", default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) session_scope: BTreeSet<Place>,
     /// Whether a start of break-glass widens the active session.
     #[serde(rename = "addsToSession", default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) adds_to_session: bool,

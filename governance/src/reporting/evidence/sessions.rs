@@ -1,4 +1,4 @@
-//! Marks the starts of break-glass that add to a session, or record one after an outage.
+//! The evidence of a start of break-glass, which can also add to a session, or record one after an outage.
 
 use super::Evidence;
 use super::targets::TargetNames;
@@ -15,8 +15,12 @@ pub(crate) struct RecordedLater {
 }
 
 impl Evidence {
-    pub fn for_addition() -> Self {
-        Self { adds_to_session: true, ..Self::default() }
+    pub fn for_session_start(grant: &Grant) -> Self {
+        Self { session_scope: grant.scope.clone(), ..Self::default() }
+    }
+
+    pub fn for_addition(grant: &Grant) -> Self {
+        Self { adds_to_session: true, ..Self::for_session_start(grant) }
     }
 
     pub fn for_recorded_session(period: StatedPeriod, grant: &Grant, resources: &Resources) -> Self {
@@ -25,6 +29,6 @@ impl Evidence {
             .iter()
             .flat_map(|place| targets_in(*place, resources).into_iter().chain([place.target(resources)]));
         let targets = TargetNames::new(&Vec::from_iter(places), resources);
-        Self { recorded_later: Some(Box::new(RecordedLater { period, targets })), ..Self::default() }
+        Self { recorded_later: Some(Box::new(RecordedLater { period, targets })), ..Self::for_session_start(grant) }
     }
 }

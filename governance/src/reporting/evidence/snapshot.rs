@@ -1,14 +1,18 @@
 //! A request's quorum as it stood when the request was claimed or ended.
 
 use crate::facts::Facts;
-use crate::ids::{MemberId, OrgRoleId, TeamId};
+use crate::ids::{MemberId, OrgRoleId, TeamId, TemplateId};
 use crate::organization::grants::Insiders;
 use crate::organization::people::{Member, OrgRole, Permission, Roster, Team};
 use crate::policy::{Approval, Place, Policy, Template};
 use crate::request::Request;
+use crate::support::list::join_with_conjunction;
 use crate::timing::zone::Tz;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+
+/// A policy that is open to everyone would otherwise store all members with each request.
+const MAX_NAMED_APPROVERS: usize = 20;
 
 /// The part of an organization that a request's policies and reviews refer to. It's stored as JSON. It lacks people's
 /// names, so that erasing a person needn't change it.
@@ -21,9 +25,20 @@ pub struct QuorumSnapshot {
     /// Each role's name, and whether it has `requests.review`.
     roles: BTreeMap<OrgRoleId, (String, bool)>,
     #[serde(default, skip_serializing_if = "Insiders::is_everyone")]
-    insiders: Insiders,
+    pub(crate) insiders: Insiders,
+    /// Empty if an earlier release closed the request.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    eligible: BTreeMap<TemplateId, EligibleApprovers>,
     pub(crate) places: Vec<(Place, String)>,
     pub(crate) zone: Tz,
+}
+
+/// The members who could approve for one policy, including those who did.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+struct EligibleApprovers {
+    /// At most [`MAX_NAMED_APPROVERS`].
+    members: Vec<MemberId>,
+    count: usize,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -53,7 +68,17 @@ impl QuorumSnapshot {
         let membership = |Member { id, active, teams, roles, .. }| Membership { id, active, teams, roles };
         let people = approvers.iter().copied().chain(request.barred_requesters(roster).iter());
         let bindings = request.matched.iter().flat_map(|matched| &matched.bindings);
+
+        let pool = request.approver_pool(roster);
+        let eligible = |policy: &Policy| {
+            let mut all = pool.eligible(policy).map(|(member, _)| member.id);
+            let members = Vec::from_iter(all.by_ref().take(MAX_NAMED_APPROVERS));
+            (policy.id, EligibleApprovers { count: members.len() + all.count(), members })
+        };
+        let enforced = request.enforced().map(|matched| &matched.policy);
+
         Self {
+            eligible: enforced.filter(|policy| !policy.template.quorum.asks_for_nothing()).map(eligible).collect(),
             members: members().cloned().map(membership).collect(),
             duplicates: people.filter_map(|id| Some((id, roster.duplicate_of(id)?))).collect(),
             teams: teams.filter_map(|id| Some((*id, roster.team(*id)?.name.clone()))).collect(),
@@ -86,6 +111,19 @@ impl QuorumSnapshot {
             .with_duplicates(self.duplicates.clone())
             .with_co_requesters(today.co_requester(request.id).map(|member| (request.id, member)))
             .narrowed_to(self.insiders.clone())
+    }
+
+    /// Says who could approve for a policy, with the names of `today`: "Ana, Bo or Cy could approve."
+    pub(crate) fn describe_eligible(&self, policy: TemplateId, today: &Roster) -> Option<String> {
+        let EligibleApprovers { members, count } = self.eligible.get(&policy)?;
+        let mut names = Vec::from_iter(members.iter().map(|id| today.member_name(*id).to_owned()));
+        if *count > names.len() {
+            names.push(t!(evidence.further_approvers, count = count - names.len()));
+        }
+        if names.is_empty() {
+            return Some(t!(evidence.no_one_could_approve).to_owned());
+        }
+        Some(t!(evidence.could_approve, names = join_with_conjunction(&names, t!(policy.or))))
     }
 
     /// Describes those whose approvals counted, in the order of their reviews: "Priya (SRE at the time)".

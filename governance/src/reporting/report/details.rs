@@ -39,7 +39,7 @@ impl Report {
         match *finding {
             Finding::Right(position, _) => self.details_of_right(position).unwrap_or_default(),
             Finding::Period(position) => self.details_of_period(&self.weaker[position]),
-            Finding::Request(..) | Finding::Recorded(_) => Details::default(),
+            Finding::Request(..) | Finding::Recorded(_) | Finding::Session(_) => Details::default(),
         }
     }
 

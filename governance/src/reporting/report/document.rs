@@ -35,7 +35,7 @@ const COLUMNS: &[Column] = &[
     (t!(report.basis), |row| row.basis.map_or("", ApprovalBasis::label).to_owned()),
     (t!(report.approvers), |row| row.approvers.join("; ")),
     (t!(report.policies), |row| match row.policies.join("; ") {
-        policies if row.session.is_some() && !policies.is_empty() => t!(report.skipped, policies),
+        policies if row.skipped_approvals && !policies.is_empty() => t!(report.skipped, policies),
         policies => policies,
     }),
     (t!(report.check), |row| {
@@ -73,7 +73,7 @@ impl Report {
             [None, Some(until)] => t!(report.period_until, until),
             [None, None] => t!(report.period_all).to_owned(),
         };
-        let targets: Vec<String> = self.selection.targets().map(|(scope, name)| format!("{scope} {name}")).collect();
+        let targets = self.selection.describe_targets(&self.history.targets);
         let head = &self.header.head;
         let mut scope = vec![
             (t!(report.period), period),

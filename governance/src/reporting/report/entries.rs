@@ -13,8 +13,8 @@
 //! 9. Other changes that only their requester approved, and then those that no one approved.
 //! 10. Other approvals with a new right, first those in doubt.
 //!
-//! The requests of one break-glass session share an entry. So do changes without another's approval that have the same
-//! action, target and cause.
+//! The requests whose approvals one break-glass session skipped share an entry. So do changes without another's approval
+//! that have the same action, target and cause.
 
 use super::details::OverdueReview;
 use super::exceptions::{ExceptionKind, Finding, with_others};
@@ -100,7 +100,7 @@ impl Report {
         let Finding::Request(kind, position) = *finding else { return None };
         let request = &self.requests[position];
         match kind {
-            ExceptionKind::BreakGlass => request.session.map(Repeat::Session),
+            ExceptionKind::BreakGlass if !request.has_other_approver => request.session.map(Repeat::Session),
             ExceptionKind::SelfApproved | ExceptionKind::NoApproval => {
                 Some(Repeat::Change(kind, request.subject.action, &request.subject.target, &request.details.observed))
             }
@@ -112,7 +112,7 @@ impl Report {
         match *finding {
             Finding::Request(ExceptionKind::FailedCheck, _) => Severity::FailedCheck,
             Finding::Request(ExceptionKind::AfterRejection, _) => Severity::AfterRejection,
-            Finding::Request(ExceptionKind::BreakGlass, _) | Finding::Recorded(_) => {
+            Finding::Request(ExceptionKind::BreakGlass, _) | Finding::Recorded(_) | Finding::Session(_) => {
                 match self.session_of(finding).and_then(|id| self.history.sessions.get(&id)) {
                     Some(Session { justified: Some(false), .. }) => Severity::Unjustified,
                     Some(session) if session.is_justified_in_time() => Severity::Reviewed,
@@ -138,6 +138,7 @@ impl Report {
         match *finding {
             Finding::Request(ExceptionKind::BreakGlass, position) => self.requests[position].session,
             Finding::Recorded(position) => Some(self.recorded[position].id),
+            Finding::Session(id) => Some(id),
             _ => None,
         }
     }
@@ -238,6 +239,7 @@ impl Report {
             Finding::Recorded(position) => {
                 (self.recorded[position].headline(|action| self.actions.short_name(action).into_owned()), None)
             }
+            Finding::Session(id) => (self.session_title(id), None),
             Finding::Request(..) | Finding::Right(..) => {
                 let requests = self.requests_of_entry(entry);
                 (self.name_requests(&requests), Some(requests[0].id))

@@ -8,7 +8,8 @@ use super::requests::TrackedRequest;
 use super::selection::Subjects;
 use super::{CheckResult, Report, WeakerPeriod};
 use crate::Timestamp;
-use crate::ids::MemberId;
+use crate::event::describe_freezes;
+use crate::ids::{BreakGlassSessionId, MemberId};
 use crate::organization::action::{Action, Executor};
 use crate::reporting::evidence::ApprovalBasis;
 use crate::support::letters::capital;
@@ -39,6 +40,8 @@ pub(super) enum Finding {
     Right(usize, Vec<usize>),
     Period(usize),
     Recorded(usize),
+    /// Break-glass that was found not justified, and has no request in the report.
+    Session(BreakGlassSessionId),
 }
 
 /// An exception in words, as the JSON has it.
@@ -89,6 +92,7 @@ impl Finding {
             Self::Right(..) => ExceptionKind::ArrangedApproval,
             Self::Period(_) => ExceptionKind::WeakerProtection,
             Self::Recorded(_) => ExceptionKind::RecordedLater,
+            Self::Session(_) => ExceptionKind::BreakGlass,
         }
     }
 
@@ -96,14 +100,18 @@ impl Finding {
         match self {
             Self::Request(_, position) => std::slice::from_ref(position),
             Self::Right(_, positions) => positions,
-            Self::Period(_) | Self::Recorded(_) => &[],
+            Self::Period(_) | Self::Recorded(_) | Self::Session(_) => &[],
         }
     }
 }
 
 impl Report {
     /// A period is an exception only in the report of its start. Otherwise, one lower quorum would mark every later quarter.
-    pub(super) fn find_exceptions(&self, selected: &Subjects) -> Vec<Finding> {
+    pub(super) fn find_exceptions(
+        &self,
+        selected: &Subjects,
+        mut unjustified: Vec<BreakGlassSessionId>,
+    ) -> Vec<Finding> {
         let (mut findings, mut by_right) = (Vec::new(), BTreeMap::<usize, Vec<usize>>::new());
         for (position, request) in self.requests.iter().enumerate() {
             findings.extend(self.exception_kind(request).map(|kind| Finding::Request(kind, position)));
@@ -118,6 +126,10 @@ impl Report {
         let periods = self.weaker.iter().enumerate().filter(|(_, period)| is_exception(period));
         findings.extend(periods.map(|(position, _)| Finding::Period(position)));
         findings.extend((0..self.recorded.len()).map(Finding::Recorded));
+
+        let mentioned = BTreeSet::from_iter(findings.iter().filter_map(|finding| self.session_of(finding)));
+        unjustified.retain(|id| !mentioned.contains(id));
+        findings.extend(unjustified.into_iter().map(Finding::Session));
         findings.sort_by_key(Finding::kind);
         findings
     }
@@ -134,7 +146,7 @@ impl Report {
                 let mut needed = self.requests_of(finding).into_iter().flat_map(|request| &request.arranged);
                 needed.any(|right| right.position == *position && self.history.raises_doubt(*right))
             }
-            Finding::Period(_) | Finding::Recorded(_) => false,
+            Finding::Period(_) | Finding::Recorded(_) | Finding::Session(_) => false,
         }
     }
 
@@ -186,6 +198,7 @@ impl Report {
                     let recorded = &self.recorded[position];
                     (recorded.headline(|action| action.to_string()), Some(recorded.event))
                 }
+                Finding::Session(id) => (self.session_title(id), Some(self.history.sessions[&id].event)),
             };
             Exception {
                 kind: finding.kind(),
@@ -211,6 +224,7 @@ impl Report {
             Finding::Right(_, positions) => self.requests[positions[0]].time(),
             Finding::Period(position) => self.weaker[*position].from,
             Finding::Recorded(position) => self.recorded[*position].at,
+            Finding::Session(id) => self.history.sessions[id].started_at,
         }
     }
 
@@ -227,7 +241,17 @@ impl Report {
             Finding::Right(right, _) => self.explain_right(right, &self.requests_of(finding), zone),
             Finding::Period(position) => explain_period(&self.weaker[position], zone),
             Finding::Recorded(position) => self.explain_recorded(&self.recorded[position], zone),
+            Finding::Session(id) => {
+                let session = &self.history.sessions[&id];
+                let holder = self.name(session.holder);
+                let review = self.describe_review(session, zone);
+                t!(report.why_unjustified, holder, scope = session.scope, reason = session.reason, review)
+            }
         }
+    }
+
+    pub(super) fn session_title(&self, id: BreakGlassSessionId) -> String {
+        t!(report.session_of, holder = self.name(self.history.sessions[&id].holder))
     }
 
     /// Explains several requests of one entry together.
@@ -295,7 +319,12 @@ impl Report {
         };
         let (holder, reason, review) =
             (self.name(session.holder), &session.reason, self.describe_review(session, zone));
-        if session.holder == request.requester {
+        if request.has_other_approver {
+            let approvers = self.describe_approvers(request);
+            let requester = self.name(request.requester);
+            let skipped = describe_freezes(&request.skipped_waits);
+            t!(report.why_approved_and_let_through, approvers, requester, holder, skipped, reason, review)
+        } else if session.holder == request.requester {
             t!(report.why_break_glass, holder, reason, review)
         } else {
             t!(report.why_let_through, holder, requester = self.name(request.requester), reason, review)

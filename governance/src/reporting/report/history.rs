@@ -15,6 +15,7 @@ use crate::reporting::evidence::{
     CHANGE_KINDS, Evidence, FIELD, GivenRight, ROLLING_UPGRADE_DURATION, Right, StateChange, memberships,
     parse_definition,
 };
+use crate::reporting::target_history::TargetHistory;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) type PolicyVersion = (TemplateId, u32);
@@ -40,6 +41,7 @@ pub(super) struct History {
     /// The requirements of each version in words, with the names that teams and roles had when it was saved.
     requirements: BTreeMap<PolicyVersion, String>,
     pub places: Places,
+    pub targets: TargetHistory,
     /// The rights that members gave since the first enforced binding, in order.
     pub rights: Vec<GivenRight>,
     /// The name of each right's team or role at that time.
@@ -61,6 +63,10 @@ pub(super) struct Session {
     /// `None` once the session has ended.
     pub until: Option<Timestamp>,
     pub reason: String,
+    /// The sequence number of its start.
+    pub event: u64,
+    /// Its targets in words, with what was added later.
+    pub scope: String,
     pub reviewer: Option<MemberId>,
     pub justified: Option<bool>,
     pub reviewed_at: Option<Timestamp>,
@@ -200,16 +206,19 @@ impl History {
         self.now = self.now.max(entry.at);
         self.has_older_events |= self.since.is_none();
         self.places.read(entry, detail.kind());
+        self.targets.read(entry, detail.kind());
         self.setup.read(entry, detail.kind());
         self.is_stale |=
             self.is_upgrading() && CHANGE_KINDS.contains(&detail.kind()) && entry.detail.get(FIELD).is_none();
         match (detail, entry.session.and_then(|id| self.sessions.get_mut(&id))) {
-            (EventDetail::BreakGlassStarted { reason, actions, until, .. }, None) => {
+            (EventDetail::BreakGlassStarted { reason, actions, until, scope, .. }, None) => {
                 let session = Session {
                     holder: entry.actor,
                     actions: actions.clone(),
                     until: Some(*until),
                     reason: reason.clone(),
+                    event: entry.sequence,
+                    scope: scope.clone(),
                     reviewer: None,
                     justified: None,
                     reviewed_at: None,
@@ -218,6 +227,7 @@ impl History {
                 };
                 self.sessions.extend(entry.session.map(|id| (id, session)));
             }
+            (EventDetail::BreakGlassStarted { scope, .. }, Some(session)) => session.scope.clone_from(scope),
             (EventDetail::BreakGlassRevoked { .. } | EventDetail::BreakGlassExpired { .. }, Some(session)) => {
                 session.until = None
             }

@@ -181,7 +181,9 @@ impl Report {
             None if request.arranged.is_empty() => (self.describe_approvers(request), String::new()),
             None => (self.describe_approvers(request), t!(report.short_new_right).to_owned()),
         };
-        let is_said = request.is_change_in_production() && standing != Standing::Doubtful;
+        // A few words can't name both the approvers and what break-glass skipped.
+        let is_said =
+            request.is_change_in_production() && standing != Standing::Doubtful && !request.has_other_approver;
         let explanations = findings.iter().skip(usize::from(is_said)).map(|one| self.explain_with_details(one));
         Line {
             standing,

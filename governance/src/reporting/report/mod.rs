@@ -147,14 +147,24 @@ impl ReportStream {
         let others = losses.chain(recorded.iter().map(|session| session.subject.clone()));
         let active: Subjects = requests.iter().map(|request| request.subject.clone()).chain(others).collect();
         subjects.extend(active.iter().cloned());
-        let (selected, warnings) = if problem.is_some() { Default::default() } else { selection.matching(&subjects) };
+
+        let targets = selection.resolve(&subjects, &history);
+        let selected = targets.subjects(&subjects);
+        let warnings = if problem.is_some() { Vec::new() } else { targets.warnings(&subjects) };
+        let left_out = selection.environment.as_ref().and_then(|name| targets.left_out(name, &subjects, &active));
         requests.retain(|request| selected.contains(&request.subject));
-        recorded.retain(|session| selected.contains(&session.subject));
+        recorded.retain(|session| selected.contains(&session.subject) || targets.has_session(session.id));
+        let unjustified = history.sessions.iter().filter(|(id, session)| {
+            let is_selected = problem.is_none() && selection.contains(session.started_at) && targets.has_session(**id);
+            session.justified == Some(false) && is_selected
+        });
+        let unjustified = Vec::from_iter(unjustified.map(|(id, _)| *id));
+
         let weakening = BTreeSet::from_iter(weaker.iter().filter_map(|period| period.request));
         let positions = requests.iter().enumerate().map(|(position, request)| (request.id, position));
         let mut report = Report {
             weakening_requests: positions.filter(|(id, _)| weakening.contains(id)).collect(),
-            left_out: selection.left_out(&subjects, &active, &selected),
+            left_out,
             header,
             selection,
             history,
@@ -170,7 +180,7 @@ impl ReportStream {
             entries: Vec::new(),
             actions: Actions::default(),
         };
-        report.findings = report.find_exceptions(&selected);
+        report.findings = report.find_exceptions(&selected, unjustified);
         report.entries = report.arrange_entries();
         Ok(report)
     }

@@ -151,7 +151,10 @@ impl Report {
     fn shares(&self, changes: &[&LineSource]) -> Vec<Share> {
         let mut counts: BTreeMap<Standing, usize> = BTreeMap::new();
         for change in changes {
-            *counts.entry(self.standing(change)).or_default() += 1;
+            // As in the verdict, break-glass that skipped only a freeze leaves a change approved.
+            let is_approved = change.request().is_some_and(|request| self.is_approved_despite_break_glass(request));
+            let standing = if is_approved { Standing::Approved } else { self.standing(change) };
+            *counts.entry(standing).or_default() += 1;
         }
         let cells = |count: usize| (count * MAX_CELLS).div_ceil(changes.len().max(MAX_CELLS));
         counts.into_iter().map(|(standing, count)| Share { standing, count, cells: cells(count) }).collect()

@@ -8,6 +8,7 @@ use crate::authoring::policy_file::Planned;
 use crate::event::EventDetail;
 use crate::ids::RequestId;
 use crate::reporting::evidence::{Evidence, Uncovered};
+use crate::reporting::target_history::TargetHistory;
 use serde::Serialize;
 use std::sync::Arc;
 
@@ -46,6 +47,7 @@ impl WeakerPeriod {
         detail: &EventDetail,
         evidence: &Evidence,
         request: Option<&Subject>,
+        known: &TargetHistory,
     ) -> Self {
         let mut in_words = format!("{}: {}", entry.subject, detail.sentence());
         if !evidence.uncovered.is_empty() {
@@ -60,7 +62,7 @@ impl WeakerPeriod {
             by: detail.system_actor_name(),
             uncertain: false,
             headline: summary.map_or(in_words, Planned::headline),
-            subject: Arc::new(Subject::for_loss(entry, evidence, request)),
+            subject: Arc::new(Subject::for_loss(entry, evidence, request).with_environment_ids(known)),
             request: entry.request,
             is_exchange: evidence.effect() == Some(Change::Both),
             is_undecided: evidence.effect() == Some(Change::Undecided),

@@ -175,7 +175,7 @@ impl Protection {
             self.affects_policies = true;
             let is_gate = matches!(loss, Loss::Gate(_));
             let unrated = |summary: &Planned| Planned { effect: None, ..summary.clone() }.line();
-            let mut period = WeakerPeriod::new(entry, detail, evidence, request().as_deref());
+            let mut period = WeakerPeriod::new(entry, detail, evidence, request().as_deref(), &before.targets);
             // A policy that is edited while it's unbound has no targets, except those that it was taken from.
             if let (Loss::Rules(id, _), None) = (&loss, entry.request)
                 && let Some(lifted) = self.lifted(*id).map(|(_, one)| &one.subject).max_by_key(|one| one.is_production)

@@ -52,9 +52,15 @@ impl OpenRequest {
         self.approvals.retain(|given| given.approval.by != by);
     }
 
-    /// Describes the approval of a request that has no evidence.
+    fn versions(&self) -> BTreeSet<PolicyVersion> {
+        self.policies.iter().map(|policy| (policy.id, policy.version)).collect()
+    }
+
+    /// Describes an approval without checking it.
     pub fn describe(&self, entry: &SealedEntry) -> QuorumCheck {
-        self.conclude(entry, self.approvals.iter().map(|given| given.approval).collect(), &[], &Roster::default())
+        let given = self.approvals.iter().map(|given| given.approval).collect();
+        let described = self.conclude(entry, given, &[], &Roster::default());
+        QuorumCheck { has_other_approver: described.has_other_approver && entry.session.is_none(), ..described }
     }
 
     pub fn check(&self, entry: &SealedEntry, evidence: &Evidence, history: &History) -> QuorumCheck {
@@ -65,15 +71,33 @@ impl OpenRequest {
         if evidence.digest != self.digest {
             problems.push(t!(report.other_digest).to_owned());
         }
-        let versions: BTreeSet<PolicyVersion> =
-            self.policies.iter().map(|policy| (policy.id, policy.version)).collect();
-        if versions != quorums.iter().map(|quorum| (quorum.policy, quorum.version)).collect() {
+        if self.versions() != quorums.iter().map(|quorum| (quorum.policy, quorum.version)).collect() {
             problems.push(t!(report.other_policies).to_owned());
         }
-        if entry.session.is_some() {
-            problems.extend((!self.is_in_session(entry, history)).then(|| t!(report.no_session).to_owned()));
-            return QuorumCheck { problems, ..self.describe(entry) };
+        if entry.session.is_none() {
+            return self.check_quorums(entry, evidence, quorums, problems, history);
         }
+
+        problems.extend((!self.is_in_session(entry, history)).then(|| t!(report.no_session).to_owned()));
+        // The session can have skipped only a freeze. The approvals then count as usual.
+        let as_usual = self.check_quorums(entry, evidence, quorums, problems.clone(), history);
+        let has_further_policies = self.let_through.as_ref().is_some_and(|(_, further)| !further.is_empty());
+        if as_usual.has_other_approver && as_usual.problems.is_empty() && !has_further_policies {
+            return as_usual;
+        }
+        QuorumCheck { problems, ..self.describe(entry) }
+    }
+
+    /// Checks that the recorded approvals meet every policy. `problems` are those that were found before.
+    fn check_quorums(
+        &self,
+        entry: &SealedEntry,
+        evidence: &Evidence,
+        quorums: &[RecordedQuorum],
+        mut problems: Vec<String>,
+        history: &History,
+    ) -> QuorumCheck {
+        let versions = self.versions();
         let policies: Vec<&Policy> = versions.iter().filter_map(|version| history.policies.get(version)).collect();
         let people = self.approvals.iter().flat_map(|given| [given.approval.by, given.approval.of]);
         let mut roster = history.roster(people.chain(self.requesters.iter()), &policies);
@@ -108,7 +132,7 @@ impl OpenRequest {
         counted: &[Approver],
         history: &History,
     ) -> Vec<NeededRight> {
-        if history.rights.is_empty() || counted.is_empty() || entry.session.is_some() {
+        if history.rights.is_empty() || counted.is_empty() {
             return Vec::new();
         }
         // The evidence has no scope for a resource that is open, but it can have been opened just now.
@@ -198,8 +222,7 @@ impl OpenRequest {
             ApprovalBasis::NoPolicy if needs_approval => ApprovalBasis::Approved,
             basis => basis,
         };
-        let has_other_approver =
-            entry.session.is_none() && approvals_by_others(approvals.iter().copied(), requesters).next().is_some();
+        let has_other_approver = approvals_by_others(approvals.iter().copied(), requesters).next().is_some();
         let approvers = approvals.into_iter().map(|approval| Approver::new(approval, policies, roster)).collect();
         QuorumCheck { basis, approvers, has_other_approver, problems: Vec::new() }
     }

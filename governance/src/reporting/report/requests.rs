@@ -55,7 +55,10 @@ pub(super) struct TrackedRequest {
     pub policies: Option<Arc<Vec<String>>>,
     pub requirements: Option<Arc<Vec<String>>>,
     pub approvers: Option<Arc<Vec<Approver>>>,
+    /// Under break-glass, only if the approvals met every policy.
     pub has_other_approver: bool,
+    /// The freezes and other waits that break-glass skipped.
+    pub skipped_waits: Vec<String>,
     /// The new rights that its approvals needed. At the end of the log, only those that are reported stay.
     pub arranged: Vec<NeededRight>,
     /// A rejected release that this one can include, if only that one's requester approved.
@@ -108,7 +111,8 @@ impl Requests {
         let is_new = !self.positions.contains_key(&id);
         let position = *self.positions.entry(id).or_insert(self.all.len());
         if is_new {
-            let subject = self.subjects.share(Subject::new(entry, evidence.request.as_ref()));
+            let subject = Subject::new(entry, evidence.request.as_ref()).with_environment_ids(&history.targets);
+            let subject = self.subjects.share(subject);
             self.all.push(TrackedRequest::new(id, entry, subject, &evidence, history));
         }
         self.rejections.read(id, entry, detail, &evidence);
@@ -139,11 +143,13 @@ impl Requests {
                 request.requirements = Some(self.policies.share(requirements.collect()));
                 request.policies = Some(self.policies.share(policies.map(describe_policy).collect()));
                 if detail.kind() == EventKind::RequestApproved && !request.subject.is_outside_production {
-                    request.arranged = open.find_arranged(entry, &evidence, &approvers, history);
+                    let counted = if entry.session.is_none() || has_other_approver { &approvers[..] } else { &[] };
+                    request.arranged = open.find_arranged(entry, &evidence, counted, history);
                 }
-                request.has_other_approver = has_other_approver;
                 let approvals = approvers.iter().map(|approver| approver.approval);
                 request.overruled = self.rejections.find_overruled(id, approvals).map(Box::new);
+                request.has_other_approver =
+                    has_other_approver && (entry.session.is_none() || request.overruled.is_none());
                 request.details.credentials = evidence.credentials;
                 request.approvers = Some(self.approvers.share(approvers));
                 (request.basis, request.session) = (Some(basis), entry.session);
@@ -151,6 +157,7 @@ impl Requests {
             }
             // After the claim, this names the policies that began to apply since the opening.
             (EventDetail::BreakGlassBypassed { policies, .. }, None) => {
+                request.has_other_approver &= policies.is_empty();
                 let earlier = request.policies.as_deref().into_iter().flatten().cloned();
                 request.policies =
                     Some(self.policies.share(earlier.chain(policies.iter().map(describe_policy)).collect()));
@@ -161,6 +168,9 @@ impl Requests {
                 );
             }
             (_, None) => {}
+        }
+        if let EventDetail::BreakGlassBypassed { freezes, .. } = detail {
+            request.skipped_waits.extend_from_slice(freezes);
         }
         request.advance(entry, detail);
         request.note_change(entry, detail);
@@ -239,6 +249,7 @@ impl TrackedRequest {
             requirements: None,
             approvers: None,
             has_other_approver: false,
+            skipped_waits: Vec::new(),
             arranged: Vec::new(),
             overruled: None,
             details: RequestDetails::default(),

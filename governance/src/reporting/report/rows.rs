@@ -41,8 +41,11 @@ pub struct ReportRow {
     pub requester: Option<String>,
     /// Those whose approvals counted, such as "Priya (SRE at the time)".
     pub approvers: Vec<String>,
-    /// The enforced policies with their versions. Under break-glass, they were skipped.
+    /// The enforced policies with their versions.
     pub policies: Vec<String>,
+    /// Whether break-glass skipped those, and not just a freeze.
+    #[serde(skip)]
+    pub(super) skipped_approvals: bool,
     pub opened_at: Timestamp,
     pub approved_at: Option<Timestamp>,
     pub ran_at: Option<Timestamp>,
@@ -192,6 +195,7 @@ impl Report {
             requester: request.requester.map(name),
             approvers: approvers().map(|approver| approver.describe(name)).collect(),
             policies: request.policies.as_deref().cloned().unwrap_or_default(),
+            skipped_approvals: request.session.is_some() && !request.has_other_approver,
             opened_at: request.opened_at,
             approved_at: request.approved_at,
             ran_at: request.ran_at,

@@ -1,12 +1,14 @@
 //! The period and the targets that a report covers.
 
+use super::history::History;
 use crate::Timestamp;
 use crate::audit::SealedEntry;
-use crate::ids::Ref;
+use crate::ids::{BreakGlassSessionId, ProjectId, Ref};
 use crate::organization::action::Action;
-use crate::organization::resources::Scope;
+use crate::organization::resources::{Place, Scope};
 use crate::policy::production::{means_production, names_only_other_environments, names_production};
 use crate::reporting::evidence::{Evidence, Opening, TargetNames, parse_subject};
+use crate::reporting::target_history::TargetHistory;
 use crate::support::list::{abridge, join_with_conjunction};
 use crate::support::names;
 use crate::support::nearest::nearest;
@@ -16,7 +18,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// The default selects every request. Targets are names or IDs.
+/// The default selects every request. A target is an ID, or a name, which selects every target that ever had it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Selection {
     /// The start of the period in which requests ran. For those that didn't run, their approval counts.
@@ -141,6 +143,34 @@ impl Subject {
         choices.into_iter().find(|names| !names.is_empty()).map(|names| abridge(names.into_iter()))
     }
 
+    /// Adds the IDs of the environments that the evidence only names. `known` has the names of that time.
+    pub fn with_environment_ids(mut self, known: &TargetHistory) -> Self {
+        let of_scope = |scope: Scope| self.resources.iter().filter(move |resource| resource.0 == scope);
+        if of_scope(Scope::Environment).any(|resource| resource.1.is_some()) {
+            return self;
+        }
+        let is_meant = |place: Place, name: &str| {
+            // The lists don't say which environment is whose, but the full names of production do.
+            if self.production.is_empty() || !means_production(name) {
+                of_scope(Scope::Environment).any(|resource| resource.2.as_deref() == Some(name))
+            } else {
+                known.name(place).is_some_and(|full_name| self.production.contains(&full_name))
+            }
+        };
+        let projects = of_scope(Scope::Project).filter_map(|resource| resource.1.map(ProjectId));
+        let environments = projects.flat_map(|project| known.environments_of(project));
+        // The cluster of each affected environment is listed, too.
+        let is_on_listed_cluster = |place: Place| {
+            let host = known.target(place).cluster;
+            host.is_none_or(|host| of_scope(Scope::Cluster).any(|resource| resource.1 == Some(host.0)))
+        };
+        let meant = Vec::from_iter(environments.filter(|(id, name)| {
+            is_meant(Place::Environment(*id), name) && is_on_listed_cluster(Place::Environment(*id))
+        }));
+        self.resources.extend(meant.into_iter().map(|(id, _)| (Scope::Environment, Some(id.0), None)));
+        self
+    }
+
     pub fn organization_wide(&self) -> Self {
         Self { is_organization_wide: true, ..self.clone() }
     }
@@ -151,7 +181,7 @@ impl Selection {
         self.from.is_none_or(|from| from <= at) && self.until.is_none_or(|until| at < until)
     }
 
-    pub(super) fn targets(&self) -> impl Iterator<Item = (Scope, &str)> {
+    fn targets(&self) -> impl Iterator<Item = (Scope, &str)> {
         let path = self.environment.as_deref().and_then(|text| text.split_once('/'));
         let all = [
             (Scope::Project, self.project.as_deref()),
@@ -162,17 +192,110 @@ impl Selection {
         all.into_iter().filter_map(|(scope, name)| Some((scope, name?)))
     }
 
-    /// Returns the selected subjects, and a warning for each name that none has. A renamed resource matches by all
-    /// names that it has in the log.
-    pub(super) fn matching(&self, all: &Subjects) -> (Subjects, Vec<String>) {
-        Self::matching_all(self.targets(), all)
+    /// Looks up the selected targets. `all` has the subjects of the whole log.
+    pub(super) fn resolve<'a>(&'a self, all: &Subjects, history: &'a History) -> SelectedTargets<'a> {
+        let choices = self.targets().map(|(scope, text)| Choice::new(scope, text, all, history));
+        SelectedTargets { choices: choices.collect(), known: &history.targets }
     }
 
-    /// Returns a warning if the selected environment looks like production, and so do others that it leaves out.
+    /// Names the selected targets for people: "project api, environment production".
+    pub(super) fn describe_targets(&self, known: &TargetHistory) -> Vec<String> {
+        self.targets().map(|(scope, text)| format!("{scope} {}", display_name(scope, text, known))).collect()
+    }
+}
+
+/// Replaces an ID by its target's newest name.
+fn display_name(scope: Scope, text: &str, known: &TargetHistory) -> String {
+    text.parse().ok().and_then(|id| known.name(Place::new(scope, id))).unwrap_or_else(|| text.to_owned())
+}
+
+/// The targets of a [`Selection`], as the log knows them. Something is selected if it matches every choice.
+pub(super) struct SelectedTargets<'a> {
+    choices: Vec<Choice<'a>>,
+    known: &'a TargetHistory,
+}
+
+/// A selected project, environment or cluster.
+struct Choice<'a> {
+    scope: Scope,
+    /// A name or an ID.
+    text: &'a str,
+    /// The targets that ever had the name.
+    places: BTreeSet<Place>,
+    /// Those, and the environments and clusters that count as it.
+    session_places: BTreeSet<Place>,
+}
+
+impl<'a> Choice<'a> {
+    fn new(scope: Scope, text: &'a str, all: &Subjects, history: &History) -> Self {
+        let resources = all.iter().flat_map(|subject| &subject.resources);
+        let named = resources.filter(|resource| has_name(resource, scope, text));
+        let mut places = history.targets.find(scope, text);
+        places.extend(named.filter_map(|resource| Some(Place::new(scope, resource.1?))));
+
+        let mut session_places = places.clone();
+        if scope == Scope::Environment {
+            session_places.extend(history.targets.counting_as(text));
+        }
+        Self { scope, text, places, session_places }
+    }
+
+    fn is_named_in(&self, subject: &Subject) -> bool {
+        subject.resources.iter().any(|resource| {
+            let has_id = resource.1.is_some_and(|id| self.places.contains(&Place::new(resource.0, id)));
+            has_id || has_name(resource, self.scope, self.text)
+        })
+    }
+
+    fn selects(&self, subject: &Subject, is_known: bool) -> bool {
+        self.is_named_in(subject)
+            || (subject.is_organization_wide && is_known)
+            || (self.scope == Scope::Environment && subject.has_unknown_environment)
+    }
+}
+
+fn has_name(resource: &Resource, scope: Scope, text: &str) -> bool {
+    resource.0 == scope && resource.2.as_ref().is_some_and(|name| names::same(name, text))
+}
+
+impl SelectedTargets<'_> {
+    pub fn subjects(&self, all: &Subjects) -> Subjects {
+        self.subjects_of(self.choices.iter(), all)
+    }
+
+    fn subjects_of<'a>(&self, choices: impl Iterator<Item = &'a Choice<'a>>, all: &Subjects) -> Subjects {
+        let mut selected = all.clone();
+        for choice in choices {
+            let is_known = choice.places.iter().any(|place| self.known.name(*place).is_some())
+                || all.iter().any(|subject| choice.is_named_in(subject));
+            selected.retain(|subject| choice.selects(subject, is_known));
+        }
+        selected
+    }
+
+    /// Whether a break-glass session covered any part of the selection.
+    pub fn has_session(&self, session: BreakGlassSessionId) -> bool {
+        self.choices.iter().all(|choice| self.known.covers(session, &choice.session_places))
+    }
+
+    /// Returns a warning for each choice that no request has.
+    pub fn warnings(&self, all: &Subjects) -> Vec<String> {
+        let warn = |Choice { scope, text, .. }: &Choice| {
+            let name = display_name(*scope, text, self.known);
+            let resources = all.iter().flat_map(|subject| &subject.resources).filter(|resource| resource.0 == *scope);
+            let meant = nearest(text, resources.filter_map(|resource| resource.2.as_deref()));
+            let advice = meant.map(|name| format!(" {}", t!(analysis.did_you_mean, name))).unwrap_or_default();
+            t!(report.unknown_target, scope, name) + &advice
+        };
+        self.choices.iter().filter(|choice| !all.iter().any(|subject| choice.is_named_in(subject))).map(warn).collect()
+    }
+
+    /// Returns a warning if the selected `environment` looks like production, and so do others that it leaves out.
     /// `active` has the subjects with a request or a loss in the period.
-    pub(super) fn left_out(&self, all: &Subjects, active: &Subjects, selected: &Subjects) -> Option<String> {
-        let name = self.environment.as_deref().filter(|name| !name.contains('/') && means_production(name))?;
-        let (anywhere, _) = Self::matching_all(self.targets().filter(|(scope, _)| *scope != Scope::Environment), all);
+    pub fn left_out(&self, environment: &str, all: &Subjects, active: &Subjects) -> Option<String> {
+        let name = Some(environment).filter(|name| !name.contains('/') && means_production(name))?;
+        let selected = self.subjects(all);
+        let anywhere = self.subjects_of(self.choices.iter().filter(|choice| choice.scope != Scope::Environment), all);
         let others = active.iter().filter(|subject| anywhere.contains(*subject) && !selected.contains(*subject));
         let resources =
             others.flat_map(|subject| &subject.resources).filter(|resource| resource.0 == Scope::Environment);
@@ -182,32 +305,5 @@ impl Selection {
         let count = Some(names.len()).filter(|count| *count > 0)?;
         let names = join_with_conjunction(&Vec::from_iter(names), t!(policy.and));
         Some(t!(report.left_out, count, names, name))
-    }
-
-    fn matching_all<'a>(targets: impl Iterator<Item = (Scope, &'a str)>, all: &Subjects) -> (Subjects, Vec<String>) {
-        let (mut selected, mut warnings) = (all.clone(), Vec::new());
-        for (scope, text) in targets {
-            let known = || all.iter().flat_map(|subject| &subject.resources).filter(|resource| resource.0 == scope);
-            let is_named = |(kind, id, name): &Resource| {
-                let has_name = name.as_ref().is_some_and(|name| names::same(name, text));
-                *kind == scope && (has_name || id.is_some_and(|id| text.parse() == Ok(id)))
-            };
-            let ids: BTreeSet<Uuid> =
-                known().filter(|resource| is_named(resource)).filter_map(|resource| resource.1).collect();
-            let is_known = known().any(is_named);
-            selected.retain(|subject| {
-                let is_selected =
-                    |resource: &Resource| is_named(resource) || resource.1.is_some_and(|id| ids.contains(&id));
-                subject.resources.iter().any(is_selected)
-                    || (subject.is_organization_wide && is_known)
-                    || (scope == Scope::Environment && subject.has_unknown_environment)
-            });
-            if !is_known {
-                let meant = nearest(text, known().filter_map(|resource| resource.2.as_deref()));
-                let advice = meant.map(|name| format!(" {}", t!(analysis.did_you_mean, name))).unwrap_or_default();
-                warnings.push(t!(report.unknown_target, scope, name = text) + &advice);
-            }
-        }
-        (selected, warnings)
     }
 }

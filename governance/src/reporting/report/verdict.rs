@@ -104,6 +104,12 @@ impl Report {
         (all - doubtful, doubtful)
     }
 
+    /// Whether someone else approved a request that then ran under break-glass, and nothing else is wrong with it.
+    pub(super) fn is_approved_despite_break_glass(&self, request: &TrackedRequest) -> bool {
+        let is_doubted = request.arranged.iter().any(|right| self.history.raises_doubt(*right));
+        request.session.is_some() && request.has_other_approver && request.problems.is_empty() && !is_doubted
+    }
+
     pub(super) fn change_counts(&self) -> ChangeCounts {
         let mut counts = ChangeCounts::default();
         for request in self.requests.iter().filter(|request| request.ran_at.is_some()) {

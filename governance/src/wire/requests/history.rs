@@ -44,6 +44,8 @@ impl RequestView {
                 }
                 None => {}
             }
+            let could_approve = snapshot.and_then(|then| then.describe_eligible(matched.policy.id, &today.roster));
+            progress.finding.because.extend(could_approve.map(|line| Finding::new(Rule::Quorum, true, line)));
             (progress.eligible, progress.away, progress.eligible_count) = (Vec::new(), Vec::new(), eligible_count);
         }
         self
@@ -75,7 +77,7 @@ impl PolicyProgress {
         self.finding = Finding::new(Rule::Quorum, true, t!(evaluation.satisfied, policy = self.name)).because([met]);
     }
 
-    /// Returns the lines that say who approved at the time. An open request has none.
+    /// Returns the lines that say who approved at the time, and who could have. An open request has none.
     pub fn history(&self) -> impl Iterator<Item = &str> {
         let lines = self.finding.because.iter().filter(|finding| finding.rule == Rule::Quorum);
         lines.map(|finding| finding.description.as_str())

@@ -43,9 +43,9 @@ struct RequestExportQuery {
     cluster_rollbacks: bool,
     /// A member by id, email address or name, or a service account by id or name. `me` is you.
     requester: Option<String>,
-    /// A project's slug or id.
+    /// A project's slug or id. A former slug works unless another project has it now.
     project: Option<String>,
-    /// A cluster's slug or id.
+    /// A cluster's slug or id. A former slug works unless another cluster has it now.
     cluster: Option<String>,
     /// An environment's name or id. With `project`, only environments of that project match. As in a policy's
     /// condition, a name also matches the clusters that count as it.
@@ -62,7 +62,8 @@ struct RequestExportQuery {
     /// Only requests with this basis: `approved` by others, `self_approved`, `no_policy` or `break_glass`.
     #[param(pattern = "^(approved|self[_-]approved|no[_-]policy|break[_-]glass)$")]
     basis: Option<String>,
-    /// Search text: a request number, or part of the reason, action, target or requester's name.
+    /// Search text: a request number, or words in any order. Searches the reason, tickets, artifact, commit, versions,
+    /// action, target and requester's name.
     q: Option<String>,
     /// Start with a byte order mark, which Excel needs to read UTF-8.
     #[serde(default)]

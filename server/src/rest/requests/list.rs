@@ -38,9 +38,9 @@ pub(super) struct Filter {
     needs_me: Option<bool>,
     /// A member by id, email address or name, or a service account by id or name. `me` is you.
     requester: Option<String>,
-    /// A project's slug or id.
+    /// A project's slug or id. A former slug works unless another project has it now.
     project: Option<String>,
-    /// A cluster's slug or id.
+    /// A cluster's slug or id. A former slug works unless another cluster has it now.
     cluster: Option<String>,
     /// An environment's name or id. With `project`, only environments of that project match. As in a policy's
     /// condition, a name also matches the clusters that count as it.
@@ -64,7 +64,8 @@ pub(super) struct Filter {
     /// The request with this number.
     #[param(minimum = 1)]
     number: Option<i64>,
-    /// Search text: a request number, or part of the reason, action, target or requester's name.
+    /// Search text: a request number, or words in any order. Searches the reason, tickets, artifact, commit, versions,
+    /// action, target and requester's name.
     q: Option<String>,
     /// `newest`, `oldest` or `risk` (highest risk first, then oldest). Defaults to `newest`.
     #[param(pattern = "^(newest|oldest|risk)$")]

@@ -9,11 +9,10 @@ use crate::audit::filter::AuditContext;
 use crate::store::Tx;
 use crate::store::audit::log::EventCriteria;
 use crate::{Error, OrInternal};
-use governance::ids::{ClusterId, EnvironmentId, MemberId, ProjectId};
-use governance::policy::{Place, Scope};
+use governance::ids::MemberId;
+use governance::policy::Place;
 use governance::reporting::report::escape_formula;
 use governance::wire::events::EventView;
-use governance::wire::requests::ResourceRef;
 
 const COLUMNS: [&str; 14] = [
     "sequence",
@@ -43,6 +42,10 @@ impl CsvExportWriter {
         Self { context, criteria }
     }
 
+    fn name(&self, place: Place) -> String {
+        self.context.history.name(place).unwrap_or_else(|| place.name(&self.context.resources))
+    }
+
     fn row(&self, event: &EventView) -> [String; COLUMNS.len()] {
         let actor = event.actor.as_ref();
         let email = actor.and_then(|actor| self.context.roster.member(MemberId(actor.id)));
@@ -57,11 +60,7 @@ impl CsvExportWriter {
             event.subject.clone(),
             event.sentence.clone(),
             owned(event.text.as_deref()),
-            event
-                .resource
-                .as_ref()
-                .map(|resource| to_place(resource).name(&self.context.resources))
-                .unwrap_or_default(),
+            event.resource.map(|resource| self.name(Place::new(resource.kind, resource.id))).unwrap_or_default(),
             event.request.as_ref().map(|request| request.number.to_string()).unwrap_or_default(),
             event.session.as_ref().map(|session| session.id.to_string()).unwrap_or_default(),
             event.prominent.to_string(),
@@ -95,13 +94,4 @@ pub(crate) fn encode_rows<R: IntoIterator<Item: AsRef<[u8]>>>(
         table.write_record(row).or_internal()?;
     }
     table.into_inner().or_internal()
-}
-
-fn to_place(resource: &ResourceRef) -> Place {
-    match resource.kind {
-        Scope::Organization => Place::Organization,
-        Scope::Project => Place::Project(ProjectId(resource.id)),
-        Scope::Cluster => Place::Cluster(ClusterId(resource.id)),
-        Scope::Environment => Place::Environment(EnvironmentId(resource.id)),
-    }
 }

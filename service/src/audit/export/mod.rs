@@ -137,9 +137,7 @@ pub(super) async fn begin_as(
         Format::Jsonl => Some(ExportVerification::run(system, caller.organization).await?),
     };
     let tx = system.store.read().await?;
-    let context = AuditContext::load(&tx, caller.organization).await?;
-    let criteria = filter.criteria(&tx, &context).await?;
-    let description = filter.describe(&context);
+    let description = filter.describe(&AuditContext::load(&tx, caller.organization).await?);
     let organization = organizations::load_view(&tx, caller.organization).await?;
     let day = system.now().with_timezone(&facts::settings(&tx, caller.organization).await?.timezone).date_naive();
     drop(tx);
@@ -152,16 +150,24 @@ pub(super) async fn begin_as(
         through: u64::try_from(through).or_internal()?,
     };
     record(&tx, system, caller, t!(subjects.audit_log).to_owned(), exported).await?;
-    let (writer, through): (Box<dyn ExportWriter>, i64) = match verification {
+    let end = match verification {
+        None => None,
+        Some(verification) => Some(verification.sign_end(&tx, system).await?),
+    };
+    tx.commit().await?;
+
+    // The criteria list events, so they must know all that the export covers.
+    let tx = system.store.read().await?;
+    let context = AuditContext::load(&tx, caller.organization).await?;
+    let criteria = filter.criteria(&tx, &context).await?;
+    let (writer, through): (Box<dyn ExportWriter>, i64) = match end {
         None => (Box::new(csv::CsvExportWriter::new(context, criteria)), through),
-        Some(verification) => {
-            let end = verification.sign_end(&tx, system).await?;
+        Some(end) => {
             let through = i64::try_from(end.head.sequence).or_internal()?;
             let labels = (organization.name, description);
             (Box::new(jsonl::JsonlExportWriter::new(system, context, criteria, labels, end)), through)
         }
     };
-    tx.commit().await?;
     Ok(Export {
         file_name: format!("countersign-audit-{}-{day}.{}", organization.slug, format.key()),
         format,

@@ -8,10 +8,13 @@ use governance::organization::action::ActionType;
 use governance::organization::resources::{Environment, Resources};
 use governance::reporting::evidence::{ApprovalBasis, environment_name_id};
 use governance::reporting::insights::{Age, OpenedBetween};
+use governance::reporting::target_history::TargetHistory;
 use governance::request::{STALE_AFTER, StateName};
 use governance::support::names;
-use governance::{Facts, Place, Roster, Target, Timestamp};
+use governance::support::search_terms::SearchTerms;
+use governance::{Facts, Place, Roster, Scope, Target, Timestamp};
 use std::str::FromStr;
+use uuid::Uuid;
 
 /// A filter on the state of requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -92,7 +95,7 @@ pub struct RequestQuery {
     pub age: Option<Age>,
     /// A request number.
     pub number: Option<u64>,
-    /// Search text: a request number, or part of the reason, the action, the target or the requester's name.
+    /// Search text: a request number, or words. See [`TextQuery`].
     pub text: Option<String>,
     pub order: Order,
     /// Whether to list pending break-glass requests at the top of the first page, regardless of `order`. Later pages
@@ -133,15 +136,31 @@ impl FromStr for RequestDate {
 }
 
 impl RequestQuery {
+    /// Whether the filter names a project or a cluster that doesn't exist today.
+    pub(in crate::requests) fn names_unknown_target(&self, resources: &Resources) -> bool {
+        self.project.as_ref().is_some_and(|text| resources.find_project(text).is_none())
+            || self.cluster.as_ref().is_some_and(|text| resources.find_cluster(text).is_none())
+    }
+
     /// Converts the filter to search criteria, except for `can_approve` and `needs_me`. Returns `None` if the filter
-    /// names something that doesn't exist.
+    /// names something that never existed.
+    ///
+    /// Pipelines list requests by name, so a name of today selects only its target. Others are looked up in `former`.
     pub(in crate::requests) fn criteria(
         &self,
         caller: &Caller,
         facts: &Facts,
+        former: &TargetHistory,
         now: Timestamp,
     ) -> Option<RequestCriteria> {
         let Facts { roster, resources, .. } = facts;
+        let find = |scope: Scope, text: &str, today: Option<Uuid>| {
+            let ids = match today {
+                Some(id) => vec![id],
+                None => former.find(scope, text).into_iter().filter_map(|place| place.id()).collect(),
+            };
+            (!ids.is_empty()).then_some(ids)
+        };
         let mut criteria = RequestCriteria {
             states: self.status.map(StatusFilter::states).unwrap_or_default(),
             kind: self.kind,
@@ -155,25 +174,36 @@ impl RequestQuery {
             Some(text) => Some(roster.find_actor(text)?),
             None => None,
         };
-        let project = match &self.project {
-            Some(text) => Some(resources.find_project(text)?.id),
+        let projects = match &self.project {
+            Some(text) => Some(find(Scope::Project, text, resources.find_project(text).map(|one| one.id.0))?),
             None => None,
         };
         if let Some(text) = &self.environment {
             let named = matching_environments(text, resources)
-                .filter(|environment| project.is_none_or(|project| project == environment.project));
+                .filter(|environment| projects.as_ref().is_none_or(|ids| ids.contains(&environment.project.0)));
             let mut ids: Vec<_> = named.map(|environment| environment.id.0).collect();
-            // The name also finds clusters that counted as it, and environments that had it.
-            if text.parse::<EnvironmentId>().is_err() {
-                ids.push(environment_name_id(caller.organization, text));
-                criteria.resource_groups.extend(project.map(|project| vec![project.0]));
+            match text.parse::<EnvironmentId>() {
+                Ok(_) if !ids.is_empty() => {}
+                Ok(deleted) => {
+                    ids.push(deleted.0);
+                    criteria.resource_groups.extend(projects);
+                }
+                // The name also finds clusters that counted as it, and environments that had it.
+                Err(_) => {
+                    ids.push(environment_name_id(caller.organization, text));
+                    criteria.resource_groups.extend(projects);
+                }
             }
             criteria.resource_groups.push(ids);
-        } else if let Some(project) = project {
-            criteria.resource_groups.push(vec![project.0]);
+        } else {
+            criteria.resource_groups.extend(projects);
         }
         if let Some(text) = &self.cluster {
-            criteria.resource_groups.push(vec![resources.find_cluster(text)?.id.0]);
+            criteria.resource_groups.push(find(
+                Scope::Cluster,
+                text,
+                resources.find_cluster(text).map(|one| one.id.0),
+            )?);
         }
         if let Some(text) = &self.policy {
             criteria.policy = Some(match text.parse::<TemplateId>() {
@@ -211,9 +241,8 @@ fn text_criteria(text: &str, roster: &Roster, resources: &Resources) -> Option<T
     if part.contains('\0') || part.chars().count() > MAX_SEARCH_CHARS {
         return None;
     }
-    let text =
-        TextQuery { input: part.to_owned(), number: part.trim_start_matches('#').parse().ok(), ..TextQuery::default() };
-    let words = text.words();
+    let terms = SearchTerms::parse(part);
+    let words = terms.words();
     let matching =
         |names: &str| Some(names::search_key(names)).filter(|key| words.iter().any(|word| key.contains(word)));
     let people = roster.members().map(|member| (member.id, member.name.as_str()));
@@ -232,6 +261,7 @@ fn text_criteria(text: &str, roster: &Roster, resources: &Resources) -> Option<T
         actions: actions.collect(),
         requesters: requesters.collect(),
         projects: projects.collect(),
-        ..text
+        number: part.trim_start_matches('#').parse().ok(),
+        terms,
     })
 }

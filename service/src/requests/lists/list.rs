@@ -234,7 +234,12 @@ pub(crate) async fn find(
         after: parse_cursor_for_order(seek, query.order)?,
         limit: seek.limit() + 1,
     };
-    let criteria = match query.criteria(caller, facts, now) {
+    let former = if query.names_unknown_target(&facts.resources) {
+        crate::store::audit::log::target_history(tx, caller.organization).await?
+    } else {
+        Default::default()
+    };
+    let criteria = match query.criteria(caller, facts, &former, now) {
         Some(criteria) => {
             let adds_cluster_rollbacks = query.finds_cluster_rollbacks && query.kind == Some(ActionType::Rollback);
             let criteria = RequestCriteria {

@@ -52,7 +52,10 @@ pub async fn record_empty_plan(
         return Ok(view);
     }
 
-    let plan = requests::insert(&tx, organization, &outcome.with_origin(origin), None, None, &facts).await?.request;
+    let plan =
+        requests::insert(&tx, organization, &outcome.with_origin(origin), None, None, &Default::default(), &facts)
+            .await?
+            .request;
     view.request = Some(RequestRef { id: plan.id, number: plan.number });
     for earlier in outdated {
         if let Some(outcome) = earlier.request.clone().cancel_for(&plan, now) {

@@ -13,7 +13,7 @@ use crate::store::requests::{self, LoadedRequest, bound_inputs, co_requesters};
 use crate::{Caller, Error, OrInternal, System};
 use governance::delivery::pipelines::VerifiedJob;
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId, TemplateId};
-use governance::payloads::change_summary::ChangeSummary;
+use governance::payloads::change_summary::{ChangeSummary, ReleaseImages};
 use governance::payloads::danger::Dangers;
 use governance::payloads::payload::{self, BoundInputs, Payload};
 use governance::request::{Access, Admission, Outcome, Request, RequestInput};
@@ -36,6 +36,7 @@ pub(crate) struct NewRequest {
     pub summary: Option<ChangeSummary>,
     /// The dangers that its doubt can't concern.
     pub ruled_out: Dangers,
+    pub images: ReleaseImages,
     pub bound: BoundInputs,
     /// See [`Request::content_digest`].
     pub content_digest: Option<Digest>,
@@ -65,6 +66,7 @@ impl NewRequest {
             payload,
             summary: None,
             ruled_out: Dangers::NONE,
+            images: ReleaseImages::default(),
             bound: BoundInputs::default(),
             content_digest: None,
             options: RequestOptions::default(),
@@ -169,7 +171,9 @@ pub(crate) async fn open_in_transaction(
     arrival.apply_to(&mut opened.request);
 
     proposed_changes::add_to_evidence(tx, &opened.request, new.payload.as_ref(), &facts, system.now()).await?;
-    let stored = requests::insert(tx, organization, &opened, new.payload.as_ref(), summary.as_ref(), &facts).await?;
+    let stored =
+        requests::insert(tx, organization, &opened, new.payload.as_ref(), summary.as_ref(), &new.images, &facts)
+            .await?;
     bound_inputs::insert(tx, id, &new.bound).await?;
     if let Some(member) = people.co_requester {
         co_requesters::insert(tx, organization, id, member).await?;

@@ -69,7 +69,7 @@ async fn try_record(
     if !is_news(&tx, organization, &outcome.request, system.now()).await? {
         return Ok(());
     }
-    requests::insert(&tx, organization, &outcome, plan.as_ref(), summary, &facts).await?;
+    requests::insert(&tx, organization, &outcome, plan.as_ref(), summary, &Default::default(), &facts).await?;
     tx.commit().await
 }
 

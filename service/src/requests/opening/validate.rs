@@ -46,6 +46,7 @@ pub(super) async fn validate(
     Ok(NewRequest {
         summary: call.reading.map(|reading| reading.summary.clone()),
         ruled_out: call.reading.map(|reading| reading.ruled_out).unwrap_or_default(),
+        images: call.reading.map(|reading| reading.images.clone()).unwrap_or_default(),
         bound: body.bound.clone(),
         options,
         resubmission_of,

@@ -18,7 +18,7 @@ pub use search::{
     SessionCriteria, SessionPosition, SessionStateFilter, count, find, load_skipped, select, select_bypass_events,
 };
 pub use sessions::{
-    end, end_if_due, find_by_request, insert, insert_recorded, list_unended, load_history, read,
+    end, end_if_due, find_by_request, insert, insert_recorded, list_unended, load_history, read, read_many,
     read_without_follow_ups, widen,
 };
 pub use waiting::{awaiting_requests, waiting_near};

@@ -6,6 +6,7 @@ use super::{
 };
 use crate::store::Tx;
 use crate::store::audit::events;
+use crate::store::requests::search::likely;
 use crate::{Error, OrInternal};
 use governance::break_glass::{Limits, OwedReview, Session, SessionHistory, SessionTransition};
 use governance::ids::{BreakGlassSessionId, MemberId, OrganizationId, RequestId};
@@ -14,6 +15,7 @@ use governance::wire::break_glass::StatedPeriod;
 use governance::{Facts, Resources, Timestamp};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect, Set};
+use std::collections::BTreeSet;
 
 /// Returns the sessions whose end isn't recorded yet, ordered by id.
 pub async fn list_unended(tx: &Tx, organization: OrganizationId) -> Result<Vec<Session>, Error> {
@@ -26,6 +28,15 @@ pub async fn list_unended(tx: &Tx, organization: OrganizationId) -> Result<Vec<S
 pub async fn read(tx: &Tx, organization: OrganizationId, id: BreakGlassSessionId) -> Result<StoredSession, Error> {
     let row = select_for_organization(organization).filter(C::Id.eq(id.0)).one(&**tx).await?;
     load_with_reviews(tx, row.into_iter().collect()).await?.pop().ok_or(Error::NotFound(t!(errors.break_glass_session)))
+}
+
+pub async fn read_many(
+    tx: &Tx,
+    organization: OrganizationId,
+    ids: &BTreeSet<BreakGlassSessionId>,
+) -> Result<Vec<StoredSession>, Error> {
+    let query = rows::Entity::find().filter(C::Id.is_in(ids.iter().map(|id| id.0)));
+    load_with_reviews(tx, query.filter(likely(C::OrganizationId.eq(organization.0))).all(&**tx).await?).await
 }
 
 /// Like [`read`], with one statement less.
@@ -75,7 +86,8 @@ pub async fn load_history(
 /// session.
 pub async fn insert(tx: &Tx, organization: OrganizationId, step: &SessionTransition) -> Result<(), Error> {
     to_row(organization, &step.session)?.insert(&**tx).await?;
-    events::append(tx, organization, step.events()).await.map(drop)
+    let evidence = vec![Evidence::for_session_start(&step.session.grant)];
+    events::append_with_evidence(tx, organization, step.events(), evidence).await.map(drop)
 }
 
 /// Inserts a session that was recorded after an outage, and has already ended.
@@ -101,7 +113,7 @@ pub async fn widen(tx: &Tx, organization: OrganizationId, step: &SessionTransiti
         .filter(C::Id.eq(id.0))
         .exec(&**tx)
         .await?;
-    events::append_with_evidence(tx, organization, step.events(), vec![Evidence::for_addition()]).await.map(drop)
+    events::append_with_evidence(tx, organization, step.events(), vec![Evidence::for_addition(grant)]).await.map(drop)
 }
 
 fn to_row(organization: OrganizationId, session: &Session) -> Result<rows::ActiveModel, Error> {

@@ -88,6 +88,8 @@ tables! {
     idempotency_keys,
     refused_attempts,
     given_rights,
+    // The trigger on `events` leaves existing rows alone.
+    related_events,
     events,
     audit_keys,
     audit_checkpoints,

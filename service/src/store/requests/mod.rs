@@ -57,7 +57,7 @@ use governance::ids::{
 };
 use governance::organization::action::Definition;
 use governance::organization::resources::Target;
-use governance::payloads::change_summary::ChangeSummary;
+use governance::payloads::change_summary::{ChangeSummary, ReleaseImages};
 use governance::payloads::danger::Assessment;
 use governance::payloads::payload::{Digest, Payload};
 use governance::reporting::evidence::Evidence;
@@ -331,6 +331,7 @@ pub async fn insert(
     outcome: &Outcome,
     payload: Option<&Payload>,
     summary: Option<&ChangeSummary>,
+    images: &ReleaseImages,
     facts: &Facts,
 ) -> Result<LoadedRequest, Error> {
     let request = &outcome.request;
@@ -377,7 +378,8 @@ pub async fn insert(
         options: Set((!request.options.is_empty()).then(|| json::serialize(&request.options)).transpose()?),
         artifact: Set(request.options.artifact.clone().or(content_digest.clone())),
         content_digest: Set(content_digest),
-        tickets: Set(Some(request.options.tickets.join(" ")).filter(|tickets| !tickets.is_empty())),
+        keywords: Set(search::keywords(outcome)),
+        versions: Set(search::versions(summary, images)),
         wait_state: Set(None),
         wake_at: Set(request.next_wait_check(facts, request.opened_at)),
         basis: Set(basis.map(str::to_owned)),

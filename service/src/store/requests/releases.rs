@@ -229,6 +229,10 @@ fn parse_label(row: LabelRow) -> Result<Label, Error> {
 pub(crate) async fn save_images(tx: &Tx, id: RequestId, images: &ReleaseImages) -> Result<(), Error> {
     use change_summaries::Column as S;
     let update = change_summaries::Entity::update_many().col_expr(S::Images, Expr::value(json::serialize(images)?));
-    update.filter(S::RequestId.eq(id.0)).exec(&**tx).await?;
+    let has_summary = update.filter(S::RequestId.eq(id.0)).exec(&**tx).await?.rows_affected > 0;
+    if has_summary && let Some(versions) = super::search::versions(None, images) {
+        let update = requests::Entity::update_many().col_expr(requests::Column::Versions, Expr::value(versions));
+        update.filter(requests::Column::Id.eq(id.0)).exec(&**tx).await?;
+    }
     Ok(())
 }

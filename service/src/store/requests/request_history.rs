@@ -17,7 +17,7 @@ use uuid::Uuid;
 #[derive(Debug, Default)]
 pub(crate) struct RequestHistory {
     pub basis: Option<ApprovalBasis>,
-    snapshot: Option<QuorumSnapshot>,
+    pub snapshot: Option<QuorumSnapshot>,
     pub claimed_at: Option<Timestamp>,
     /// The verdict of the review of the request's break-glass session.
     pub is_justified: Option<bool>,

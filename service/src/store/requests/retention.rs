@@ -77,6 +77,11 @@ pub async fn purge_payloads(tx: &Tx, ids: &[RequestId], after_months: u32, now: 
         .filter(change_summaries::Column::RequestId.is_in(ids()))
         .exec(&**tx)
         .await?;
+    requests::Entity::update_many()
+        .col_expr(requests::Column::Versions, Expr::value(None::<String>))
+        .filter(requests::Column::Id.is_in(ids()))
+        .exec(&**tx)
+        .await?;
     crate::store::cluster_gates::records::delete(tx, &Vec::from_iter(ids().map(RequestId))).await?;
     let after_months = i32::try_from(after_months).or_internal()?;
     let rows = ids().map(|request_id| removed_payloads::Model { request_id, at: now, after_months });

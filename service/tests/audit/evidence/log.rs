@@ -49,7 +49,7 @@ async fn weaker_protection_is_important_and_has_its_dates() {
         weakenings,
         [
             "saved version 2 of the policy",
-            "set the binding to api / production to test mode",
+            "switched the policy from enforced to test mode for api / production",
             "unbound the policy from api / production"
         ]
     );
@@ -69,27 +69,26 @@ async fn search_finds_the_displayed_words() {
     let scene = break_glass_fixture().await;
     scene.run_approved().await;
     scene.open(&scene.cast.el, "rollback.execute", json!({ "project": "api", "environment": "staging" })).await;
-    for (text, count) in [
+    let expected = [
         ("Roll back api", 2),
         ("rollback.execute to", 2),
-        ("cy APPROVED", 1),
+        ("APPROVED ana", 1),
         ("bound the policy to api", 1),
         ("Roll back web", 0),
         ("clusters", 0),
-    ] {
-        assert_eq!(
-            sentences(&scene, AuditFilter { text: Some(text.into()), ..AuditFilter::default() }).await.len(),
-            count,
-            "{text}"
-        );
+    ];
+    let mut found = Vec::new();
+    for (text, _) in expected {
+        found.push((text, sentences(&scene, AuditFilter { text: Some(text.into()), ..AuditFilter::default() }).await));
     }
+    assert_eq!(Vec::from_iter(found.iter().map(|(text, lines)| (*text, lines.len()))), expected, "{found:#?}");
 }
 
 #[tokio::test]
 async fn report_says_what_a_policy_change_changed() {
     let scene = break_glass_fixture().await;
     let html = written(&scene.report().await, ReportFormat::Html);
-    let change = "policy Second look: bound the policy to the organization (enforce)";
+    let change = "policy Second look: bound the policy to the organization";
     assert!(html.contains(&format!("#2 Policy change affecting api – {change}")), "{html}");
     assert!(!html.contains("policy_update to"), "{html}");
     assert!(written(&scene.report().await, ReportFormat::Csv).contains(&format!(",{change},")));

@@ -1,9 +1,11 @@
 //! The evidence in events, the history of requests, and the audit report.
 
+mod answers;
 mod arranged;
 mod columns;
 mod company;
 mod doubts;
+mod edits;
 mod entries;
 mod faulty_server;
 mod filters;
@@ -11,6 +13,7 @@ mod history;
 mod lists;
 mod log;
 mod losses;
+mod month;
 mod moves;
 mod quarter;
 mod undo;

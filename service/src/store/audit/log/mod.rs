@@ -6,6 +6,7 @@ mod policy;
 mod rows;
 pub mod search;
 mod shorten;
+mod targets;
 mod text;
 
 pub use cursor::Cursor;
@@ -13,16 +14,19 @@ pub use place::for_place;
 pub(crate) use place::protection_changes;
 pub use policy::for_policy;
 pub use search::EventCriteria;
+pub(crate) use targets::{CachedTargets, target_history};
 
 use crate::Error;
 use crate::store::Tx;
 use crate::store::database::json;
 use crate::store::entities::{break_glass_sessions, events, requests, tokens};
+use crate::store::organization::facts;
 use crate::store::requests::search::likely;
 use governance::event::{EventDetail, EventKind};
 use governance::ids::{
     BreakGlassSessionId, ClusterId, EnvironmentId, EventId, MemberId, OrganizationId, ProjectId, RequestId,
 };
+use governance::organization::action::Actions;
 use governance::organization::people::Roster;
 use governance::organization::resources::Target;
 use governance::wire::Ref;
@@ -263,6 +267,8 @@ struct EventReferences {
     request_numbers: BTreeMap<Uuid, i64>,
     token_names: BTreeMap<Uuid, String>,
     session_holders: BTreeMap<Uuid, Uuid>,
+    /// Has your own actions only if an event lists some.
+    actions: Actions,
 }
 
 impl EventReferences {
@@ -271,7 +277,15 @@ impl EventReferences {
         use break_glass_sessions::{Column as S, Entity as Sessions};
         let number = [requests::Column::Id, requests::Column::Number];
         let name = [tokens::Column::Id, tokens::Column::Name];
+        let lists_actions = |row: &&events::Model| {
+            [EventKind::BreakGlassStarted.key(), EventKind::ExecutorCreated.key()].contains(&row.kind.as_str())
+        };
+        let actions = match rows.iter().find(lists_actions) {
+            Some(row) => facts::resources(tx, OrganizationId(row.organization_id)).await?.actions().clone(),
+            None => Actions::default(),
+        };
         Ok(Self {
+            actions,
             request_numbers: load_column_by_id::<requests::Entity, _>(tx, number, distinct_ids(|row| row.request_id))
                 .await?,
             token_names: load_column_by_id::<tokens::Entity, _>(tx, name, distinct_ids(|row| row.token_id)).await?,
@@ -328,11 +342,13 @@ fn build_view(row: events::Model, references: &EventReferences, roster: &Roster)
         request,
         session,
         resource: ResourceRef::narrowest(&target),
-        sentence: detail.as_ref().map_or_else(|| EventView::UNREADABLE.to_owned(), EventDetail::sentence),
+        sentence: detail
+            .as_ref()
+            .map_or_else(|| EventView::UNREADABLE.to_owned(), |detail| detail.sentence_with(&references.actions)),
         text: detail.as_ref().and_then(EventDetail::text).map(str::to_owned),
         prominent: row.prominent || detail.is_none(),
         detail: stored.get_mut("detail").map(serde_json::Value::take).unwrap_or_default(),
         hash: row.hash,
     }
-    .with_requester_name(roster)
+    .with_requester_name(roster, &references.actions)
 }

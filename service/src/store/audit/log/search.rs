@@ -1,40 +1,52 @@
 //! Searches the audit log for the timeline.
 //!
-//! A search scans an ordered index from the newest event backwards until the page is full. Each criterion has its own
-//! index, so the cost of a page doesn't depend on the size of the log. A search with a time range scans by time,
-//! because clocks can disagree with the sequence numbers. With several criteria, the scan uses the index of one, and
-//! checks each event against the others.
+//! A search scans ordered indexes from the newest event backwards until the page is full, so the cost of a page doesn't
+//! depend on the size of the log. A search with a time range scans by time, because clocks can disagree with the
+//! sequence numbers. With several criteria, the scans use the index of one, and check each event against the others.
 //!
-//! Text isn't matched here, but in `text.rs`.
+//! An event belongs to a person or a target in three ways, and each has its own scan:
 //!
-//! Each event stores its project, environment and cluster, so no filter needs a join. `service/benches/audit.rs`
-//! measures searches, and `service/tests/audit/plans.rs` checks their query plans in both databases.
+//! - Its own columns name them.
+//! - `related_events` lists it: a pipeline acted for that person, or its request affects that target among others.
+//! - [`EventCriteria::target_events`] lists it, such as the start of a break-glass session.
+//!
+//! Text isn't matched here, but in `text.rs`. `service/benches/audit.rs` measures searches, and
+//! `service/tests/audit/plans.rs` checks their query plans in both databases.
 
 use super::Cursor;
 use crate::store::Tx;
-use crate::store::entities::events;
-use crate::store::requests::search::likely;
+use crate::store::entities::events::{self, Column as C};
+use crate::store::entities::related_events::{self as related, Column as R};
+use crate::store::requests::search::{correlated_exists, likely};
 use crate::{Error, OrInternal};
-use governance::Timestamp;
 use governance::event::EventKind;
 use governance::ids::{BreakGlassSessionId, MemberId, OrganizationId, RequestId};
-use governance::organization::resources::Target;
+use governance::{Place, Scope, Timestamp};
 use sea_orm::sea_query::{Asterisk, Expr, ExprTrait, Order, Query, SelectStatement, UnionType};
 use sea_orm::{ColumnTrait, Condition, Iterable};
+use std::collections::BTreeSet;
+use uuid::Uuid;
 
 /// The maximum number of events that one page of a text search scans.
 pub const MAX_SCANNED_EVENTS: u64 = 10_000;
 
+/// A name of more targets than this, such as `production`, is common enough for one scan of the whole log.
+const MAX_SCANNED_TARGETS: usize = 50;
+
+/// The alias of a scan that is used as a subquery.
+const SCAN_ALIAS: &str = "walk";
+
 /// The filters of an audit log search. Unset fields match all events.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct EventCriteria {
+    /// The member who acted, or for whom a pipeline did.
     pub actor: Option<MemberId>,
     /// Matches events of any of these kinds.
     pub kinds: Vec<EventKind>,
-    /// The project, environment and cluster that events must belong to.
-    pub target: Target,
-    /// The sequence numbers of further events that count as the target's, such as the new versions of its policies.
-    pub target_events: Vec<i64>,
+    /// An event must belong to a place of each group. A group's places have one scope, and the narrowest comes first.
+    pub targets: Vec<BTreeSet<Place>>,
+    /// The sequence numbers of further events that count as the targets', such as the new versions of their policies.
+    pub target_events: BTreeSet<i64>,
     pub request: Option<RequestId>,
     pub session: Option<BreakGlassSessionId>,
     /// The inclusive start of the time range.
@@ -43,8 +55,43 @@ pub struct EventCriteria {
     pub until: Option<Timestamp>,
     /// Whether to match only highlighted events, such as those of break-glass sessions.
     pub prominent: bool,
-    /// Text to find in an event's displayed words, subject or stored detail, ignoring case.
+    /// Words to find in an event's displayed text, subject or stored detail.
     pub text: Option<String>,
+}
+
+/// Some people or targets, and the column in which an event names one of them.
+struct Party {
+    column: C,
+    ids: Vec<Uuid>,
+}
+
+impl Party {
+    fn for_places(places: &BTreeSet<Place>) -> Self {
+        let column = match places.first().map(Place::scope) {
+            Some(Scope::Environment) => C::EnvironmentId,
+            Some(Scope::Cluster) => C::ClusterId,
+            _ => C::ProjectId,
+        };
+        Self { column, ids: places.iter().filter_map(|place| place.id()).collect() }
+    }
+
+    /// Checks one event, without choosing an index.
+    fn has_event(&self) -> Expr {
+        let mut related = Query::select();
+        related.from(related::Entity).and_where(R::RelatedId.is_in(self.ids.iter().copied()));
+        related.and_where(is_same_event());
+        likely(self.column.is_in(self.ids.iter().copied()).or(correlated_exists(related)))
+    }
+}
+
+fn is_same_event() -> Expr {
+    let has_sequence = R::Sequence.into_expr().equals((events::Entity, C::Sequence));
+    has_sequence.and(R::OrganizationId.into_expr().equals((events::Entity, C::OrganizationId)))
+}
+
+/// Checks whether an event names one of these places, or is related to one.
+pub(super) fn belongs_to(places: &BTreeSet<Place>) -> Expr {
+    Party::for_places(places).has_event()
 }
 
 impl EventCriteria {
@@ -53,23 +100,24 @@ impl EventCriteria {
         self.from.is_some() || self.until.is_some()
     }
 
-    fn without_target(&self) -> Self {
-        Self { target: Target::ORGANIZATION, target_events: Vec::new(), ..self.clone() }
+    fn actor(&self) -> Option<Party> {
+        self.actor.map(|id| Party { column: C::ActorId, ids: vec![id.0] })
     }
 
-    /// Returns whether one index scan is enough. Otherwise, each event kind gets its own scan.
-    fn is_single_scan(&self) -> bool {
-        self.kinds.len() < 2 || self.is_selective()
+    fn parties(&self) -> Vec<Party> {
+        self.targets.iter().map(Party::for_places).chain(self.actor()).collect()
     }
 
-    /// Returns whether the other filters leave so few events that their kinds can be checked row by row.
-    fn is_selective(&self) -> bool {
-        let has_target = self.target != Target::ORGANIZATION;
-        has_target
-            || self.actor.is_some()
-            || self.request.is_some()
-            || self.session.is_some()
-            || self.is_sorted_by_time()
+    /// Builds the conditions for all criteria except the parties, the kinds and the text.
+    fn conditions(&self) -> Condition {
+        // Use the bare column, because SQLite compares this expression with the partial index's condition.
+        let is_prominent = self.prominent.then(|| Expr::col((events::Entity, C::Prominent)));
+        Condition::all()
+            .add_option(self.request.map(|id| C::RequestId.eq(id.0)))
+            .add_option(self.session.map(|id| C::SessionId.eq(id.0)))
+            .add_option(self.from.map(|from| C::At.gte(from)))
+            .add_option(self.until.map(|until| C::At.lt(until)))
+            .add_option(is_prominent)
     }
 }
 
@@ -112,148 +160,129 @@ pub fn select_within(
     after: i64,
     through: i64,
 ) -> SelectStatement {
-    let mut query = Query::select();
-    query.columns(events::Column::iter()).from(events::Entity);
-    query.cond_where(events::Column::OrganizationId.eq(organization.0));
-    query.cond_where(events::Column::Sequence.gt(after)).cond_where(events::Column::Sequence.lte(through));
-    let mut filter = conditions(criteria);
-    let in_range =
-        Vec::from_iter(criteria.target_events.iter().copied().filter(|one| (after + 1..=through).contains(one)));
-    if !in_range.is_empty() {
-        let further = conditions(&criteria.without_target()).add(events::Column::Sequence.is_in(in_range));
-        filter = Condition::all().add(Condition::any().add(filter).add(further));
+    let mut filter = criteria.conditions().add_option(has_kind(&criteria.kinds));
+    filter = filter.add_option(criteria.actor().as_ref().map(Party::has_event));
+    if !criteria.targets.is_empty() {
+        let own = criteria.targets.iter().map(belongs_to).fold(Condition::all(), Condition::add);
+        let listed = criteria.target_events.iter().filter(|one| (after + 1..=through).contains(one));
+        filter = filter.add(Condition::any().add(own).add(has_sequence(listed.copied())));
     }
-    if !criteria.kinds.is_empty() {
-        filter = filter.add(events::Column::Kind.is_in(criteria.kinds.iter().map(|kind| kind.key())));
-    }
-    if !filter.is_empty() {
-        query.cond_where(likely(filter));
-    }
-    query.order_by(events::Column::Sequence, Order::Asc);
-    query
-}
 
-/// The alias of a scan that is used as a subquery.
-const SCAN_ALIAS: &str = "walk";
+    let mut query = select_events(organization);
+    query.cond_where(C::Sequence.gt(after)).cond_where(C::Sequence.lte(through)).cond_where(without_index(filter));
+    query.order_by(C::Sequence, Order::Asc).take()
+}
 
 /// Builds the query for a page, the newest event first.
 pub fn select(organization: OrganizationId, criteria: &EventCriteria, bounds: &ScanBounds) -> SelectStatement {
-    if !criteria.target_events.is_empty() {
-        return select_with_target_events(organization, criteria, bounds);
+    let mut scans = scans(organization, criteria, bounds);
+    if scans.len() == 1 {
+        return scans.swap_remove(0);
     }
-    if criteria.is_single_scan() {
-        return index_scan(organization, criteria, &criteria.kinds, bounds);
-    }
-    // Scan each kind on its own index. With several kinds in one scan, the database would sort all their events.
-    let scans = criteria.kinds.iter().map(|kind| index_scan(organization, criteria, &[*kind], bounds));
+
+    let mut scans =
+        scans.into_iter().map(|scan| Query::select().column(Asterisk).from_subquery(scan, SCAN_ALIAS).take());
+    let mut all = scans.next().unwrap_or_default();
+    all.unions(scans.map(|scan| (UnionType::All, scan)));
     let mut query = Query::select();
-    query.columns(events::Column::iter()).from_subquery(union_all(scans), SCAN_ALIAS);
-    order_newest_first(&mut query, criteria).limit(bounds.limit);
-    query
-}
-
-/// Adds a lookup of [`EventCriteria::target_events`] to the scan of the target's index. With `OR`, the database would
-/// read the whole log.
-fn select_with_target_events(
-    organization: OrganizationId,
-    criteria: &EventCriteria,
-    bounds: &ScanBounds,
-) -> SelectStatement {
-    let own = index_scan(organization, criteria, &criteria.kinds, bounds);
-    let mut listed = Query::select();
-    listed.columns(events::Column::iter()).from(events::Entity);
-    listed.cond_where(events::Column::OrganizationId.eq(organization.0));
-    listed.cond_where(events::Column::Sequence.is_in(criteria.target_events.iter().copied()));
-    // The other filters only check the listed events, so they must not choose the index.
-    let others = page_conditions(&criteria.without_target(), &criteria.kinds, bounds);
-    if !others.is_empty() {
-        listed.cond_where(likely(others));
-    }
-    let mut query = Query::select();
-    query.distinct().columns(events::Column::iter()).from_subquery(union_all([own, listed].into_iter()), SCAN_ALIAS);
-    order_newest_first(&mut query, criteria).limit(bounds.limit);
-    query
-}
-
-/// Combines the results of several scans, in no particular order.
-fn union_all(scans: impl Iterator<Item = SelectStatement>) -> SelectStatement {
-    let mut subqueries = scans.map(|scan| Query::select().column(Asterisk).from_subquery(scan, SCAN_ALIAS).to_owned());
-    let mut all = subqueries.next().unwrap_or_default();
-    for subquery in subqueries {
-        all.union(UnionType::All, subquery);
-    }
-    all
-}
-
-/// Builds one index scan for matching events of these kinds, or of all kinds if `kinds` is empty.
-fn index_scan(
-    organization: OrganizationId,
-    criteria: &EventCriteria,
-    kinds: &[EventKind],
-    bounds: &ScanBounds,
-) -> SelectStatement {
-    let mut query = Query::select();
-    query.columns(events::Column::iter()).from(events::Entity);
-    query
-        .cond_where(events::Column::OrganizationId.eq(organization.0))
-        .cond_where(page_conditions(criteria, kinds, bounds));
-    order_newest_first(&mut query, criteria).limit(bounds.limit);
-    query
-}
-
-/// Adds the kinds and the start of the page to [`conditions`].
-fn page_conditions(criteria: &EventCriteria, kinds: &[EventKind], bounds: &ScanBounds) -> Condition {
-    let of_kinds = match kinds {
-        [] => None,
-        [kind] => Some(events::Column::Kind.eq(kind.key())),
-        several => Some(events::Column::Kind.is_in(several.iter().map(|kind| kind.key()))),
-    };
-    let position = || Expr::tuple([Expr::col(events::Column::At), Expr::col(events::Column::Sequence)]);
-    let start = bounds.after.map(|cursor| match cursor {
-        Cursor::Sequence(sequence) => events::Column::Sequence.lt(sequence),
-        Cursor::Time(time, sequence) => position().lt(Expr::tuple([Expr::value(time), Expr::value(sequence)])),
-    });
-    conditions(criteria).add_option(of_kinds).add_option(start)
-}
-
-fn order_newest_first<'a>(query: &'a mut SelectStatement, criteria: &EventCriteria) -> &'a mut SelectStatement {
+    query.distinct().columns(C::iter()).from_subquery(all, SCAN_ALIAS);
     if criteria.is_sorted_by_time() {
-        query.order_by(events::Column::At, Order::Desc);
+        query.order_by(C::At, Order::Desc);
     }
-    query.order_by(events::Column::Sequence, Order::Desc)
+    query.order_by(C::Sequence, Order::Desc).limit(bounds.limit).take()
 }
 
-/// Builds the conditions for all criteria except the kinds and the text.
-fn conditions(criteria: &EventCriteria) -> Condition {
-    use events::Column as C;
-    let EventCriteria {
-        actor,
-        target: place,
-        request,
-        session,
-        from,
-        until,
-        prominent,
-        text: _,
-        kinds: _,
-        target_events: _,
-    } = criteria;
-    let id_filters = [
-        (C::ActorId, actor.map(|id| id.0)),
-        (C::ProjectId, place.project.map(|id| id.0)),
-        (C::EnvironmentId, place.environment.map(|id| id.0)),
-        (C::ClusterId, place.cluster.map(|id| id.0)),
-        (C::RequestId, request.map(|id| id.0)),
-        (C::SessionId, session.map(|id| id.0)),
-    ];
-    let mut all = Condition::all();
-    for (column, value) in id_filters {
-        all = all.add_option(value.map(|value| column.eq(value)));
+/// Builds the scans that together find a page. With `OR` in one scan, the database would read or sort the whole log.
+pub fn scans(organization: OrganizationId, criteria: &EventCriteria, bounds: &ScanBounds) -> Vec<SelectStatement> {
+    let page = PageScan { organization, criteria, bounds };
+    let parties = criteria.parties();
+    let checks = |parties: &[Party]| parties.iter().map(Party::has_event).fold(criteria.conditions(), Condition::add);
+    let of_kinds = has_kind(&criteria.kinds);
+    let is_narrow = criteria.request.is_some() || criteria.session.is_some();
+
+    let mut scans = Vec::new();
+    match parties.split_first() {
+        Some((first, others)) if !is_narrow && (1..=MAX_SCANNED_TARGETS).contains(&first.ids.len()) => {
+            let checks = checks(others).add_option(of_kinds.clone());
+            for id in &first.ids {
+                scans.push(page.events(checks.clone().add(first.column.eq(*id))));
+                scans.push(page.related_events(*id, checks.clone()));
+            }
+        }
+        None if criteria.kinds.len() > 1 && !is_narrow && !criteria.is_sorted_by_time() => {
+            scans.extend(criteria.kinds.iter().map(|kind| page.events(checks(&[]).add_option(has_kind(&[*kind])))));
+        }
+        _ => scans.push(page.events(checks(&parties).add_option(of_kinds.clone()))),
     }
-    all = all.add_option(from.map(|from| C::At.gte(from))).add_option(until.map(|until| C::At.lt(until)));
-    if *prominent {
-        // Use the bare column, because SQLite compares this expression with the partial index's condition.
-        all = all.add(Expr::col((events::Entity, C::Prominent)));
+
+    if !criteria.target_events.is_empty() {
+        let checks = checks(criteria.actor().as_slice()).add_option(of_kinds);
+        let before = if let Some(Cursor::Sequence(last)) = bounds.after { last } else { i64::MAX };
+        // Without further checks, the newest fill the page.
+        let count = usize::try_from(bounds.limit).ok().filter(|_| checks.is_empty()).unwrap_or(usize::MAX);
+        let listed = criteria.target_events.range(..before).rev().take(count).copied();
+        scans.push(page.events(without_index(checks).add(has_sequence(listed))));
     }
-    all
+    scans
+}
+
+/// Builds the scans of one page.
+struct PageScan<'a> {
+    organization: OrganizationId,
+    criteria: &'a EventCriteria,
+    bounds: &'a ScanBounds,
+}
+
+impl PageScan<'_> {
+    fn events(&self, condition: Condition) -> SelectStatement {
+        let mut query = select_events(self.organization);
+        query.cond_where(condition);
+        self.limit_to_page(query, C::At.into_expr(), C::Sequence.into_expr())
+    }
+
+    fn related_events(&self, id: Uuid, checks: Condition) -> SelectStatement {
+        let mut query = select_events(self.organization);
+        query.inner_join(related::Entity, is_same_event());
+        query.cond_where(R::RelatedId.eq(id)).cond_where(without_index(checks));
+        query.and_where_option(self.criteria.from.map(|from| R::At.gte(from)));
+        query.and_where_option(self.criteria.until.map(|until| R::At.lt(until)));
+        self.limit_to_page(query, R::At.into_expr(), R::Sequence.into_expr())
+    }
+
+    fn limit_to_page(&self, mut query: SelectStatement, at: Expr, sequence: Expr) -> SelectStatement {
+        query.and_where_option(self.bounds.after.map(|cursor| match cursor {
+            Cursor::Sequence(last) => sequence.clone().lt(last),
+            Cursor::Time(time, last) => {
+                Expr::tuple([at.clone(), sequence.clone()]).lt(Expr::tuple([Expr::value(time), Expr::value(last)]))
+            }
+        }));
+        if self.criteria.is_sorted_by_time() {
+            query.order_by_expr(at, Order::Desc);
+        }
+        query.order_by_expr(sequence, Order::Desc).limit(self.bounds.limit).take()
+    }
+}
+
+fn select_events(organization: OrganizationId) -> SelectStatement {
+    let mut query = Query::select();
+    query.columns(C::iter().map(|column| (events::Entity, column))).from(events::Entity);
+    query.cond_where(C::OrganizationId.eq(organization.0)).take()
+}
+
+/// Keeps conditions from choosing the index.
+fn without_index(conditions: Condition) -> Condition {
+    Condition::all().add_option((!conditions.is_empty()).then(|| likely(conditions)))
+}
+
+fn has_kind(kinds: &[EventKind]) -> Option<Expr> {
+    match kinds {
+        [] => None,
+        [kind] => Some(C::Kind.eq(kind.key())),
+        several => Some(C::Kind.is_in(several.iter().map(|kind| kind.key()))),
+    }
+}
+
+/// The numbers are part of the statement, because databases limit its parameters.
+pub(super) fn has_sequence(numbers: impl Iterator<Item = i64>) -> Expr {
+    C::Sequence.into_expr().is_in(numbers.map(|number| Expr::Constant(number.into())))
 }

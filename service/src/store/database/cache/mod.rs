@@ -12,6 +12,7 @@
 //! | people, resources and policies | 100,000 members, 100 MB |
 //! | unfinished requests | 200,000 requests, 100 MB |
 //! | targets and reasons, for searches | each organization's newest 100,000 requests, 250,000 in all. 25 to 100 MB |
+//! | former targets and sessions, for the audit log's filters | 100,000 in all, 40 MB |
 //! | which requests need which member | 8 MB for each organization |
 //! | who can approve and satisfy a policy | about 22,000 results for each organization |
 //! | progress of quorum checks | one entry for each organization |
@@ -23,7 +24,7 @@
 //! | counters of rate limits | idle ones are dropped above 10,000 for each limit |
 //! | pages of the SQLite database | 24 MiB |
 //!
-//! When one of the first three is full, it evicts the least recently used organization. It never evicts the one in use,
+//! When one of the first four is full, it evicts the least recently used organization. It never evicts the one in use,
 //! so one organization can exceed the first two limits.
 
 mod facts;
@@ -42,6 +43,7 @@ pub(crate) struct Caches {
     pub(in crate::store) facts: FactsCache,
     pub(in crate::store) open_requests: open_requests::OpenRequestsCache,
     pub(in crate::store) search_index: search_index::SearchIndexCache,
+    pub(in crate::store) targets: OrgCache<crate::store::audit::log::CachedTargets>,
     pub(crate) quorums: quorums::QuorumCheckCache,
     pub(crate) manifests: parsed::ParsedCache<admission::Manifest>,
     pub(crate) releases: parsed::ParsedCache<admission::Release>,

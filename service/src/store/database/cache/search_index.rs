@@ -1,4 +1,4 @@
-//! An in-memory index of requests' targets, tickets and reasons. It narrows a search to candidates, so that a rare word doesn't
+//! An in-memory index of requests' targets, keywords, versions and reasons. It narrows a search to candidates, so that a rare word doesn't
 //! make the database scan every request.
 //!
 //! These texts don't change, and requests are numbered in order. So a reader only loads the requests after the last
@@ -201,7 +201,7 @@ pub fn select(organization: OrganizationId, after: i64) -> Select<requests::Enti
     requests::Entity::find()
         .select_only()
         .columns([C::Id, C::Number])
-        .expr(Expr::cust("target_name || COALESCE(' ' || tickets, '')"))
+        .expr(Expr::cust("target_name || COALESCE(' ' || tickets, '') || COALESCE(' ' || versions, '')"))
         .column(C::Reason)
         .filter(C::OrganizationId.eq(organization.0))
         .filter(C::Number.gt(after))

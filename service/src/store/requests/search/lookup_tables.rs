@@ -35,7 +35,7 @@ pub async fn insert_places(
 ) -> Result<(), Error> {
     let number = i64::try_from(request.number).or_internal()?;
     let names = environment_names(request, resources).into_iter().map(|name| environment_name_id(organization, &name));
-    let ids: BTreeSet<Uuid> = places.into_iter().filter_map(resource_id).chain(names).collect();
+    let ids: BTreeSet<Uuid> = places.into_iter().filter_map(Place::id).chain(names).collect();
     let places = ids.into_iter().map(|id| request_places::ActiveModel {
         request_id: Set(request.id.0),
         resource_id: Set(id),
@@ -67,15 +67,6 @@ pub async fn update(tx: &Tx, organization: OrganizationId, before: &Request, aft
         insert_pending(tx, organization, after).await?;
     }
     Ok(())
-}
-
-fn resource_id(place: Place) -> Option<Uuid> {
-    match place {
-        Place::Organization => None,
-        Place::Project(id) => Some(id.0),
-        Place::Environment(id) => Some(id.0),
-        Place::Cluster(id) => Some(id.0),
-    }
 }
 
 fn matched_policy_ids(request: &Request) -> BTreeSet<TemplateId> {

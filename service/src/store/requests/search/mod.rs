@@ -19,6 +19,7 @@ mod text;
 pub(in crate::store) use conditions::{containing, correlated_exists, likely, reviewed_by, select_reviews};
 pub use order::{Order, RequestCursor, risk_rank};
 pub use text::TextQuery;
+pub(in crate::store) use text::{keywords, versions};
 
 use super::{due, find_by_number, from_rows};
 use crate::Error;

@@ -1,5 +1,5 @@
 //! Finds requests by text. Lists and the global search use the same rule: each word must occur in the reason, the
-//! tickets, the target, the action or the requester's name, in any order and spelling.
+//! tickets, the artifact, the commit, a version, the target, the action or the requester's name.
 //!
 //! Databases compare letters differently, so the SQL condition only narrows down the rows, and [`TextQuery::matches`]
 //! decides.
@@ -7,10 +7,15 @@
 use super::conditions::containing;
 use crate::store::entities::requests::{self, Column as C};
 use governance::Action;
+use governance::delivery::pipelines::Origin;
 use governance::ids::{MemberId, ProjectId};
+use governance::payloads::change_summary::{ChangeSummary, ReleaseImages};
+use governance::request::Outcome;
 use governance::support::names;
+use governance::support::search_terms::{SearchTerms, contains_word};
 use sea_orm::sea_query::{Expr, ExprTrait, Func};
 use sea_orm::{ColumnTrait, Condition};
+use std::collections::BTreeSet;
 
 /// The number of words that the SQL condition checks. It uses the longest ones.
 const MAX_WORDS_IN_SQL: usize = 4;
@@ -21,7 +26,7 @@ const MAX_REQUESTERS_IN_SQL: usize = 500;
 /// A search text, with the actions and requesters that it could refer to.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TextQuery {
-    pub input: String,
+    pub terms: SearchTerms,
     /// The request number that the whole text stands for, if any.
     pub number: Option<i64>,
     /// The actions that contain any of the words, each with the [search key](names::search_key) of its key, name and
@@ -34,42 +39,29 @@ pub struct TextQuery {
 }
 
 impl TextQuery {
-    /// Returns the words as search keys, the longest first. A slash separates words, so `api/production` finds that target.
-    pub fn words(&self) -> Vec<String> {
-        let key = names::search_key(&self.input);
-        let mut words: Vec<String> = key.split([' ', '/']).filter(|word| !word.is_empty()).map(str::to_owned).collect();
-        words.sort_by_key(|word| std::cmp::Reverse(word.len()));
-        if words.is_empty() { vec![key] } else { words }
-    }
-
     /// Returns the words that match no action, requester or project, and so must occur in the reason or the target.
     pub(super) fn reason_or_target_words(&self) -> Vec<String> {
-        let mut words = self.words();
+        let mut words = self.terms.words().to_vec();
         words.retain(|word| self.actions_with(word).next().is_none() && self.requesters_with(word).next().is_none());
         words.retain(|word| self.projects_with(word).next().is_none());
         words
     }
 
     pub(super) fn matches(&self, row: &requests::Model) -> bool {
-        let texts = names::search_key(&format!(
-            "{} {} {}",
-            row.target_name,
-            row.reason,
-            row.tickets.as_deref().unwrap_or_default()
-        ));
+        let [keywords, versions] = [&row.keywords, &row.versions].map(|text| text.as_deref().unwrap_or_default());
+        let texts = names::search_key(&format!("{} {} {keywords} {versions}", row.target_name, row.reason));
         let has = |word: &String| {
-            texts.contains(word)
+            contains_word(&texts, word)
                 || self.actions_with(word).any(|action| action.key() == row.action)
                 || self.requesters_with(word).any(|requester| requester.0 == row.requester_id)
                 || self.projects_with(word).any(|project| Some(project.0) == row.project_id)
         };
-        self.number == Some(row.number) || self.words().iter().all(has)
+        self.number == Some(row.number) || self.terms.words().iter().all(has)
     }
 
     /// Builds a condition that holds for every row that [`Self::matches`] accepts, and for few others.
     pub(super) fn condition(&self) -> Condition {
-        let words = self.words();
-        let all = words.iter().take(MAX_WORDS_IN_SQL).filter_map(|word| self.condition_for(word));
+        let all = self.terms.words().iter().take(MAX_WORDS_IN_SQL).filter_map(|word| self.condition_for(word));
         let all = all.fold(Condition::all(), Condition::add);
         Condition::any().add_option(self.number.map(|number| C::Number.eq(number))).add(all)
     }
@@ -85,7 +77,7 @@ impl TextQuery {
             .add_option((!projects.is_empty()).then(|| C::ProjectId.is_in(projects)))
             .add_option((!actions.is_empty()).then(|| C::Action.is_in(actions)))
             .add_option((!requesters.is_empty()).then(|| C::RequesterId.is_in(requesters)));
-        for column in [C::Reason, C::TargetName, C::Tickets] {
+        for column in [C::Reason, C::TargetName, C::Keywords, C::Versions] {
             let column = || Expr::col((requests::Entity, column));
             // Let all non-ASCII values through, because only the search key can tell that `İstanbul` contains
             // `istanbul`, and `Maß` contains `mass`.
@@ -108,4 +100,23 @@ impl TextQuery {
     fn requesters_with(&self, word: &str) -> impl Iterator<Item = MemberId> {
         self.requesters.iter().filter(move |(_, key)| key.contains(word)).map(|(id, _)| *id)
     }
+}
+
+/// Returns the tickets, the artifact and the commit of a new request, for its `keywords` column.
+pub(in crate::store) fn keywords(outcome: &Outcome) -> Option<String> {
+    let options = &outcome.request.options;
+    let commit = outcome.origin().and_then(Origin::deployed_commit);
+    join_words(options.tickets.iter().chain(&options.artifact).map(String::as_str).chain(commit))
+}
+
+/// Returns the versions that a payload deploys, for the `versions` column.
+pub(in crate::store) fn versions(summary: Option<&ChangeSummary>, images: &ReleaseImages) -> Option<String> {
+    let changed = summary.and_then(ChangeSummary::version).map(|(_, new)| new);
+    let of_images = BTreeSet::from_iter(images.0.iter().filter_map(|image| image.version.as_deref()));
+    join_words(changed.into_iter().chain(of_images))
+}
+
+fn join_words<'a>(words: impl Iterator<Item = &'a str>) -> Option<String> {
+    let text = Vec::from_iter(words).join(" ").replace('\0', "");
+    (!text.is_empty()).then_some(text)
 }

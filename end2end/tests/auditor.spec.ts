@@ -107,7 +107,7 @@ test("the log's first screen holds eight requests, at the times of the browser",
   await signIn(page, RUTH);
   await visit(page, "/");
   // Without the filter, other tests' exports would come first.
-  await visit(page, "/audit?resource=project:api");
+  await visit(page, "/audit?resource=cluster:eu-1");
   await expect(main(page)).toContainText("Times in Europe/Berlin");
   await expect(page.locator("li[id^=change-]").nth(7).locator(".event-line").first()).toBeInViewport();
 });

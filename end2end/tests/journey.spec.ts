@@ -135,7 +135,7 @@ test("an action is requested, approved by two people, run once and audited", { t
     };
     const rows = main(owner).getByRole("listitem");
     const summary = /Bo and Ana approved/;
-    expectInOrder(await rows.allInnerTexts(), [/created the policy/, /bound the policy to .*production/, /created the API token/, summary]);
+    expectInOrder(await rows.allInnerTexts(), [/created the policy/, /bound Production Deploy Approval to .*production/, /created the API token/, summary]);
     const request = rows.filter({ hasText: summary });
     await request.getByText(summary).click();
     if (!hydrated) await request.getByRole("link", { name: "Show its 7 events" }).click();

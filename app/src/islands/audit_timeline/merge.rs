@@ -140,14 +140,10 @@ fn prepend_event(list: &Element, event: &Element) -> Option<()> {
     timeline.prepend_with_node_1(event).ok()
 }
 
-/// Moves a band to the top of its day, and joins the rows that it stood between.
+/// Moves a band to the top of its day. The lists around it aren't joined, because their rows would lose the selection.
 fn move_to_top(groups: &Element, band: &Element) -> Option<()> {
-    let above = band.previous_element_sibling()?;
+    band.previous_element_sibling()?;
     let focused = document().active_element();
-    if let Some(below) = band.next_element_sibling().filter(|below| is_plain(&above) && is_plain(below)) {
-        move_items(&below, &above);
-        below.remove();
-    }
     groups.prepend_with_node_1(band).ok()?;
     // Moving an element takes its focus.
     dom::focus(&focused?.dyn_into().ok()?, false);

@@ -89,14 +89,14 @@ impl Report {
         approvers.map(|approver| approver.name(|id| self.history.name(id))).collect()
     }
 
-    /// Returns the sessions that started before the period's end, whatever their targets. The oldest comes first.
+    /// Returns the sessions for the selected targets that started before the period's end. The oldest comes first.
     pub(super) fn overdue_reviews(&self) -> Vec<OverdueReview> {
         let mut found = Vec::new();
         for (id, session) in &self.history.sessions {
             let (Some(overdue_at), None, None) = (session.overdue_at, session.justified, &self.problem) else {
                 continue;
             };
-            if self.selection.until.is_none_or(|until| session.started_at < until) {
+            if self.sessions.contains(id) && self.selection.until.is_none_or(|until| session.started_at < until) {
                 found.push(OverdueReview {
                     session: *id,
                     holder: self.name(session.holder),

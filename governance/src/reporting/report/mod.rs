@@ -44,7 +44,7 @@ pub use verdict::ReportStatus;
 
 use crate::audit::{ExportStream, Fault, Header, SealedEntry, UnreadableExport};
 use crate::event::EventDetail;
-use crate::ids::RequestId;
+use crate::ids::{BreakGlassSessionId, RequestId};
 use crate::organization::action::Actions;
 use crate::policy::PolicyBody;
 use crate::reporting::evidence::{self, Evidence, ScheduleChange, StateChange};
@@ -96,6 +96,8 @@ pub struct Report {
     requests: Vec<TrackedRequest>,
     weaker: Vec<WeakerPeriod>,
     recorded: Vec<RecordedSession>,
+    /// The break-glass sessions that covered a part of the selected targets, in any period.
+    sessions: BTreeSet<BreakGlassSessionId>,
     /// The positions of the requests that started a period of weaker protection.
     weakening_requests: BTreeMap<RequestId, usize>,
     findings: Vec<Finding>,
@@ -153,9 +155,10 @@ impl ReportStream {
         let warnings = if problem.is_some() { Vec::new() } else { targets.warnings(&subjects) };
         let left_out = selection.environment.as_ref().and_then(|name| targets.left_out(name, &subjects, &active));
         requests.retain(|request| selected.contains(&request.subject));
-        recorded.retain(|session| selected.contains(&session.subject) || targets.has_session(session.id));
+        let sessions = BTreeSet::from_iter(history.sessions.keys().copied().filter(|id| targets.has_session(*id)));
+        recorded.retain(|session| selected.contains(&session.subject) || sessions.contains(&session.id));
         let unjustified = history.sessions.iter().filter(|(id, session)| {
-            let is_selected = problem.is_none() && selection.contains(session.started_at) && targets.has_session(**id);
+            let is_selected = problem.is_none() && selection.contains(session.started_at) && sessions.contains(id);
             session.justified == Some(false) && is_selected
         });
         let unjustified = Vec::from_iter(unjustified.map(|(id, _)| *id));
@@ -163,6 +166,7 @@ impl ReportStream {
         let weakening = BTreeSet::from_iter(weaker.iter().filter_map(|period| period.request));
         let positions = requests.iter().enumerate().map(|(position, request)| (request.id, position));
         let mut report = Report {
+            sessions,
             weakening_requests: positions.filter(|(id, _)| weakening.contains(id)).collect(),
             left_out,
             header,

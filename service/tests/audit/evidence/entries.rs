@@ -200,4 +200,10 @@ async fn overdue_review_of_an_unused_session_shows_and_changes_no_status() {
     assert_eq!(report.status_for_people(), ReportStatus::Exceptions);
     assert_eq!(as_json(&report)["overdueReviews"][0]["holder"], "Di");
     assert_eq!(tables(&report)[0].0, "Overdue reviews");
+
+    company.world.create_project(&cast.di, "later").await;
+    for (project, count) in [("api", 1), ("later", 0)] {
+        let report = company.report(|selection| selection.project = Some(project.into())).await;
+        assert_eq!(as_json(&report)["overdueReviews"].as_array().unwrap().len(), count, "{project}");
+    }
 }

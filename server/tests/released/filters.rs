@@ -12,13 +12,19 @@ async fn log_of_each_target_has_the_stored_sessions_that_covered_it() {
             let starts = list_all(&browser, &format!("/audit-events?kind=break_glass.started&{filter}")).await;
             BTreeSet::from_iter(starts.iter().map(|event| event["detail"]["scope"].as_str().unwrap().to_owned()))
         };
+        assert!(scopes("project=api").await.contains("api / production"));
+        assert!(!scopes("environment=api/development").await.contains("api / production"));
+        // On PostgreSQL, the first release's data has no other session.
+        if release.format == 1 {
+            continue;
+        }
+
         let of_project = scopes("project=checkout").await;
         assert!(
             of_project.contains("checkout / production") && !of_project.contains("api / production"),
             "{of_project:?}"
         );
         assert!(scopes("cluster=us-1").await.contains("us-1"));
-        assert!(!scopes("environment=api/development").await.contains("api / production"));
     }
 }
 

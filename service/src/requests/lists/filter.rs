@@ -136,9 +136,20 @@ impl FromStr for RequestDate {
 }
 
 impl RequestQuery {
+    /// Returns the project and the environment. A `project/name` that no environment has today is split into both.
+    fn project_and_environment(&self, resources: &Resources) -> (Option<&str>, Option<&str>) {
+        let (project, environment) = (self.project.as_deref(), self.environment.as_deref());
+        let unknown =
+            environment.filter(|text| project.is_none() && matching_environments(text, resources).next().is_none());
+        match unknown.and_then(|path| path.rsplit_once('/')) {
+            Some((project, name)) => (Some(project.trim()), Some(name.trim())),
+            None => (project, environment),
+        }
+    }
+
     /// Whether the filter names a project or a cluster that doesn't exist today.
     pub(in crate::requests) fn names_unknown_target(&self, resources: &Resources) -> bool {
-        self.project.as_ref().is_some_and(|text| resources.find_project(text).is_none())
+        self.project_and_environment(resources).0.is_some_and(|text| resources.find_project(text).is_none())
             || self.cluster.as_ref().is_some_and(|text| resources.find_cluster(text).is_none())
     }
 
@@ -174,11 +185,12 @@ impl RequestQuery {
             Some(text) => Some(roster.find_actor(text)?),
             None => None,
         };
-        let projects = match &self.project {
+        let (project, environment) = self.project_and_environment(resources);
+        let projects = match project {
             Some(text) => Some(find(Scope::Project, text, resources.find_project(text).map(|one| one.id.0))?),
             None => None,
         };
-        if let Some(text) = &self.environment {
+        if let Some(text) = environment {
             let named = matching_environments(text, resources)
                 .filter(|environment| projects.as_ref().is_none_or(|ids| ids.contains(&environment.project.0)));
             let mut ids: Vec<_> = named.map(|environment| environment.id.0).collect();
@@ -257,11 +269,13 @@ fn text_criteria(text: &str, roster: &Roster, resources: &Resources) -> Option<T
             matching(&Vec::from_iter(resources.names(governance::Place::Project(project.id))).join(" "))?,
         ))
     });
+    let marked = words.iter().find_map(|word| word.strip_prefix('#')?.parse().ok());
+    let number = marked.or(part.trim_start_matches('#').parse().ok());
     Some(TextQuery {
         actions: actions.collect(),
         requesters: requesters.collect(),
         projects: projects.collect(),
-        number: part.trim_start_matches('#').parse().ok(),
+        number,
         terms,
     })
 }

@@ -123,6 +123,8 @@ async fn list_of_requests_finds_a_project_by_its_former_slug_unless_another_has_
 
     projects::update(system, di, company.cast.api, body(json!({ "slug": "shop", "name": "Shop" }))).await.unwrap();
     assert_eq!(listed().await, [id]);
+    let by_path = RequestQuery { environment: Some("api/production".into()), ..RequestQuery::default() };
+    assert_eq!(requests::list(system, di, &by_path, &PageRequest::first()).await.unwrap().items[0].id, id);
     company.world.create_project(di, "api").await;
     assert_eq!(listed().await, []);
 }
@@ -211,12 +213,14 @@ async fn inbox_and_log_find_words_versions_and_commits_also_after_the_upgrade() 
 }
 
 #[tokio::test]
-async fn number_in_a_search_of_the_log_finds_only_that_request() {
+async fn number_in_a_search_finds_only_that_request() {
     let company = Company::new().await;
     for _ in 0..11 {
         company.request(&company.cast.el, None, "api/staging").await;
     }
     assert_eq!(company.search_log("#1 opened").await.len(), 1);
+    assert_eq!(company.search_inbox("staging #1").await.len(), 1);
+    assert_eq!(company.search_inbox("production #1").await, []);
 }
 
 #[tokio::test]

@@ -27,7 +27,7 @@ const MAX_REQUESTERS_IN_SQL: usize = 500;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TextQuery {
     pub terms: SearchTerms,
-    /// The request number that the whole text stands for, if any.
+    /// The request number that the whole text or a word such as `#3` stands for, if any.
     pub number: Option<i64>,
     /// The actions that contain any of the words, each with the [search key](names::search_key) of its key, name and
     /// verb.
@@ -52,11 +52,12 @@ impl TextQuery {
         let texts = names::search_key(&format!("{} {} {keywords} {versions}", row.target_name, row.reason));
         let has = |word: &String| {
             contains_word(&texts, word)
+                || (self.number == Some(row.number) && word.trim_start_matches('#').parse() == Ok(row.number))
                 || self.actions_with(word).any(|action| action.key() == row.action)
                 || self.requesters_with(word).any(|requester| requester.0 == row.requester_id)
                 || self.projects_with(word).any(|project| Some(project.0) == row.project_id)
         };
-        self.number == Some(row.number) || self.terms.words().iter().all(has)
+        self.terms.words().iter().all(has)
     }
 
     /// Builds a condition that holds for every row that [`Self::matches`] accepts, and for few others.

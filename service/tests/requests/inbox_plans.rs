@@ -210,15 +210,18 @@ async fn search_for_rare_text_matches_the_sql_query_on_every_page() {
     for counter in [10_999, 110_130] {
         let tx = world.system.store.write().await.unwrap();
         tx.execute_unprepared(&format!("UPDATE organizations SET request_sequence = {counter}")).await.unwrap();
-        let long = format!("{} rare", "x".repeat(400));
-        for (reason, which) in [("A RARE one", "number % 101 = 0"), (&long, "number % 997 = 0")] {
+        let long = format!("{} rare, see #10501", "x".repeat(400));
+        let reasons =
+            [("A RARE one, see #10501", "number % 101 = 0"), (&long, "number % 997 = 0"), ("Rare", "number = 10501")];
+        for (reason, which) in reasons {
             tx.execute_unprepared(&format!("UPDATE requests SET reason = '{reason}' WHERE {which}")).await.unwrap();
         }
         tx.commit().await.unwrap();
         // Simulate another process, whose search index is still empty.
         let store = Store::connect(&world.database.url).await.unwrap();
         let tx = store.read().await.unwrap();
-        let text = Some(TextQuery { terms: SearchTerms::parse("rare"), number: Some(10_501), ..TextQuery::default() });
+        let text =
+            Some(TextQuery { terms: SearchTerms::parse("rare #10501"), number: Some(10_501), ..TextQuery::default() });
         for states in [RequestStateFilter::All, RequestStateFilter::Pending, RequestStateFilter::Decided] {
             let criteria = RequestCriteria { states, text: text.clone(), ..RequestCriteria::default() };
             for order in Order::ALL {

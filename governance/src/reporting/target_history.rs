@@ -47,8 +47,10 @@ pub struct TargetHistory {
     targets: BTreeMap<Place, KnownTarget>,
     /// Every target that ever had a name, by the name's key.
     by_name: BTreeMap<(Scope, String), BTreeSet<Place>>,
-    /// Every environment and cluster that ever counted as an environment name, by the name's key.
+    /// Every environment that ever counted as a name, by the name's key.
     counted_as: BTreeMap<String, BTreeSet<Place>>,
+    /// The keys of the environment names that each cluster counts as now.
+    cluster_names: BTreeMap<Place, Vec<String>>,
     /// Every environment that a project or a cluster ever had.
     environments: BTreeMap<Place, BTreeSet<EnvironmentId>>,
     sessions: BTreeMap<BreakGlassSessionId, KnownSession>,
@@ -77,6 +79,8 @@ pub struct Deletion {
 struct KnownSession {
     /// Includes what was added later.
     scope: BTreeSet<Place>,
+    /// What the clusters that it covered as a whole counted as then.
+    cluster_names: BTreeSet<String>,
     active: Span,
     /// Its events of the [`SESSION_KINDS`].
     events: Vec<(u64, K)>,
@@ -101,8 +105,11 @@ impl TargetHistory {
         let changes: Vec<StateChange> = Vec::deserialize(&entry.detail[evidence::FIELD]["changes"]).unwrap_or_default();
         for change in &changes {
             let StateChange::Attributes { place, environment_name, counts_as, .. } = change else { continue };
-            for name in environment_name.iter().chain(counts_as) {
-                self.counted_as.entry(names::key(name)).or_default().insert(*place);
+            let keys = environment_name.iter().chain(counts_as).map(|name| names::key(name));
+            if place.scope() == Scope::Cluster {
+                self.cluster_names.insert(*place, keys.collect());
+            } else {
+                keys.for_each(|key| _ = self.counted_as.entry(key).or_default().insert(*place));
             }
         }
         if protects {
@@ -140,6 +147,7 @@ impl TargetHistory {
 
     /// A project's environments end with it, without events of their own.
     fn delete(&mut self, place: Place, deletion: Deletion) {
+        self.cluster_names.remove(&place);
         let mut places = vec![place];
         if place.scope() == Scope::Project {
             places.extend(self.environments_ever_in(place).map(Place::Environment));
@@ -156,9 +164,13 @@ impl TargetHistory {
         let scope = if kind == K::BreakGlassStarted { self.read_scope(entry) } else { BTreeSet::new() };
         let session = self.sessions.entry(id).or_insert_with(|| KnownSession {
             scope: BTreeSet::new(),
+            cluster_names: BTreeSet::new(),
             active: entry.sequence..=u64::MAX,
             events: Vec::new(),
         });
+        let is_covered = |cluster: &Place| scope.contains(cluster) || scope.contains(&Place::Organization);
+        let clusters = self.cluster_names.iter().filter(|(cluster, _)| is_covered(cluster));
+        session.cluster_names.extend(clusters.flat_map(|(_, keys)| keys.clone()));
         session.scope.extend(scope);
         session.events.push((entry.sequence, kind));
         if matches!(kind, K::BreakGlassRevoked | K::BreakGlassExpired) {
@@ -186,7 +198,7 @@ impl TargetHistory {
         }
     }
 
-    /// Returns the environments and clusters that ever counted as this environment name.
+    /// Returns the environments that ever counted as this name.
     pub fn counting_as(&self, name: &str) -> impl Iterator<Item = Place> {
         self.counted_as.get(&names::key(name)).into_iter().flatten().copied()
     }
@@ -247,6 +259,11 @@ impl TargetHistory {
     /// Whether a session covered any part of one of these places, while it was active.
     pub fn covers(&self, session: BreakGlassSessionId, places: &BTreeSet<Place>) -> bool {
         self.sessions.get(&session).is_some_and(|session| self.is_covered(places, session))
+    }
+
+    /// Whether a session covered a whole cluster that counted as this environment name then.
+    pub fn covers_cluster_counting_as(&self, session: BreakGlassSessionId, name: &str) -> bool {
+        self.sessions.get(&session).is_some_and(|session| session.cluster_names.contains(&names::key(name)))
     }
 
     fn is_covered(&self, places: &BTreeSet<Place>, session: &KnownSession) -> bool {

@@ -56,7 +56,7 @@ impl TargetLookup<'_> {
     fn environments(&self, text: &str) -> BTreeSet<Place> {
         let named = |name: &str| {
             let mut found = self.history.find(Scope::Environment, name);
-            found.extend(self.history.counting_as(name).filter(|place| place.scope() == Scope::Environment));
+            found.extend(self.history.counting_as(name));
             found.extend(matching_environments(name, self.resources).map(|one| Place::Environment(one.id)));
             found
         };

@@ -222,7 +222,7 @@ struct Choice<'a> {
     text: &'a str,
     /// The targets that ever had the name.
     places: BTreeSet<Place>,
-    /// Those, and the environments and clusters that count as it.
+    /// Those, and the environments that ever counted as it.
     session_places: BTreeSet<Place>,
 }
 
@@ -275,7 +275,10 @@ impl SelectedTargets<'_> {
 
     /// Whether a break-glass session covered any part of the selection.
     pub fn has_session(&self, session: BreakGlassSessionId) -> bool {
-        self.choices.iter().all(|choice| self.known.covers(session, &choice.session_places))
+        self.choices.iter().all(|choice| {
+            self.known.covers(session, &choice.session_places)
+                || (choice.scope == Scope::Environment && self.known.covers_cluster_counting_as(session, choice.text))
+        })
     }
 
     /// Returns a warning for each choice that no request has.

@@ -13,7 +13,7 @@ use governance::ids::{BreakGlassSessionId, RequestId, TemplateId};
 use governance::reporting::report::{ReportFormat, Standing};
 use serde_json::{Value, json};
 use service::audit::AuditFilter;
-use service::directory::{environments, projects};
+use service::directory::{clusters, environments, projects};
 use service::page::PageRequest;
 use service::requests::{self, RequestQuery, gated};
 use service::{break_glass, insights, policies};
@@ -182,6 +182,31 @@ async fn unjustified_session_has_an_entry_although_it_ran_nothing() {
     assert_eq!(company.exceptions().await, [why]);
     let later = company.report(|selection| selection.from = Some(system.now() + TimeDelta::days(1))).await;
     assert!(!later.has_exceptions());
+}
+
+#[tokio::test]
+async fn report_on_production_has_a_clusters_session_only_if_it_counted_as_production_then() {
+    let company = Company::new().await;
+    let (system, cast) = (company.system(), &company.cast);
+    company.edit_member(cast.cy.member, json!({ "orgRoles": ["member", "auditor"] })).await;
+    let cluster = company.world.create_cluster(&cast.di, "us-1", None).await;
+
+    for (reason, environment) in [("While it counted", Some("production")), ("After it stopped", None)] {
+        let edit = body(json!({ "slug": "us-1", "name": "us-1", "environment": environment }));
+        clusters::update(system, &cast.di, cluster, edit, &Default::default()).await.unwrap();
+
+        let scope = json!({ "clusters": [cluster] });
+        let start =
+            json!({ "reason": reason, "actions": ["cluster.sync"], "scope": scope, "minutes": 60, "understood": true });
+        let id = expect_active(break_glass::start(system, &cast.di, &body(start), None).await.unwrap()).id;
+        break_glass::revoke(system, &cast.di, id, &body(json!({}))).await.unwrap();
+        let review = body(json!({ "account": "We looked into it.", "justified": false }));
+        break_glass::review(system, &cast.cy, id, &review).await.unwrap();
+    }
+
+    let report = company.report(|selection| selection.environment = Some("production".into())).await;
+    let entries = exception_fields(&report, "why").concat();
+    assert!(entries.contains("While it counted") && !entries.contains("After it stopped"), "{entries}");
 }
 
 #[tokio::test]

@@ -101,6 +101,9 @@ impl Month {
         company.edit_member(company.cast.cy.member, json!({ "orgRoles": ["member", "auditor"] })).await;
         let pipeline = company.create_pipeline("Deployments").await;
         let cast = &company.cast;
+        // The list knows only names, so the cluster must not count as production.
+        let plain = body(json!({ "slug": "eu-1", "name": "eu-1" }));
+        clusters::update(company.system(), &cast.di, cast.eu_1, plain, &ChangeReason::default()).await.unwrap();
         let items = vec![
             Item::new(Scope::Project, cast.api.0, "api", None, None),
             Item::new(Scope::Cluster, cast.eu_1.0, "eu-1", None, None),

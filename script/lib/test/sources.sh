@@ -19,6 +19,8 @@ in_test_folder() {
   ROOT="$TEST_FOLDER/sources"
   node "$CHECKOUT/script/lib/test/copy-sources.mjs" "$CHECKOUT" "$ROOT" "$CACHE" "$LOGS" "$CARGO_TARGET_DIR"
   CARGO_TARGET_DIR="$TEST_FOLDER/target"
+  # Where CI is set, Cargo would turn this off, and so compile again all that earlier runs left in the folder.
+  export CARGO_INCREMENTAL="${CARGO_INCREMENTAL:-1}"
   cd "$ROOT"
   # Programs don't inherit the lock, so one that outlives a killed run can't block the next.
   "$@" 9>&-

@@ -58,6 +58,7 @@ pub async fn create(
         let created = resources.clone().with_cluster(cluster.clone());
         name_reuse::check_policies_preserved(&tx, caller.organization, place, &resources, &created).await?;
         resources::insert_cluster(&tx, caller.organization, &cluster).await?;
+        tx.evidence().set_attributes(place, &created);
         events::record(&tx, system, caller, EventSubject::for_cluster(&cluster), EventDetail::ClusterCreated).await?;
         if let Some(change) = labels::changes(&Labels::new(), &cluster.labels) {
             events::record(

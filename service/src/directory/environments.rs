@@ -82,6 +82,7 @@ async fn insert(
     name_reuse::check_policies_preserved(tx, caller.organization, place, resources, &created).await?;
     resources::insert_environments(tx, caller.organization, std::slice::from_ref(&environment)).await?;
     let about = EventSubject::for_environment(&environment, &created);
+    tx.evidence().set_attributes(place, &created);
     events::record(tx, system, caller, about.clone(), EventDetail::EnvironmentCreated).await?;
     if let Some(change) = labels::changes(&Labels::new(), &environment.labels) {
         events::record(tx, system, caller, about, EventDetail::EnvironmentLabelled { change }).await?;

@@ -106,6 +106,7 @@ impl Additions<'_> {
 
         resources::insert_environments(tx, organization, &self.environments).await?;
         for environment in &self.environments {
+            tx.evidence().set_attributes(Place::Environment(environment.id), after);
             log(EventSubject::for_environment(environment, after), EventDetail::EnvironmentCreated);
         }
 

@@ -189,11 +189,19 @@ async fn report_on_production_has_a_clusters_session_only_if_it_counted_as_produ
     let company = Company::new().await;
     let (system, cast) = (company.system(), &company.cast);
     company.edit_member(cast.cy.member, json!({ "orgRoles": ["member", "auditor"] })).await;
-    let cluster = company.world.create_cluster(&cast.di, "us-1", None).await;
+    let counting_as = |name: Option<&str>| body(json!({ "slug": "us-1", "name": "us-1", "environment": name }));
+    let created = clusters::create(system, &cast.di, counting_as(Some("production")), None).await.unwrap();
+    let cluster = governance::ids::ClusterId(created.id);
 
-    for (reason, environment) in [("While it counted", Some("production")), ("After it stopped", None)] {
-        let edit = body(json!({ "slug": "us-1", "name": "us-1", "environment": environment }));
-        clusters::update(system, &cast.di, cluster, edit, &Default::default()).await.unwrap();
+    let steps = [
+        ("Since its creation", Some("production")),
+        ("After it stopped", None),
+        ("While it counted", Some("production")),
+    ];
+    for (step, (reason, environment)) in steps.into_iter().enumerate() {
+        if step > 0 {
+            clusters::update(system, &cast.di, cluster, counting_as(environment), &Default::default()).await.unwrap();
+        }
 
         let scope = json!({ "clusters": [cluster] });
         let start =
@@ -206,6 +214,7 @@ async fn report_on_production_has_a_clusters_session_only_if_it_counted_as_produ
 
     let report = company.report(|selection| selection.environment = Some("production".into())).await;
     let entries = exception_fields(&report, "why").concat();
+    assert!(entries.contains("Since its creation"), "{entries}");
     assert!(entries.contains("While it counted") && !entries.contains("After it stopped"), "{entries}");
 }
 

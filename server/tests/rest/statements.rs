@@ -177,5 +177,5 @@ async fn first_page_of_the_log_is_small_and_has_its_titles_without_a_statement_f
     let page = api.server.get("/audit").add_header("cookie", cookie).await.text();
     let statements = store.statement_count() - before;
     assert!(page.matches("Fix checkout").count() >= 25 && page.len() <= 200_000, "{} bytes", page.len());
-    assert!(statements <= 17, "the log takes {statements} statements");
+    assert!(statements <= 15, "the log takes {statements} statements");
 }

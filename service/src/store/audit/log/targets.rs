@@ -6,6 +6,8 @@ use crate::store::Tx;
 use crate::store::audit::parse_entry;
 use crate::store::database::cache::lock;
 use crate::store::entities::events::{self, Column as C};
+use crate::store::organization::facts;
+use governance::Timestamp;
 use governance::ids::OrganizationId;
 use governance::reporting::target_history::TargetHistory;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryTrait};
@@ -20,12 +22,27 @@ pub(crate) struct CachedTargets {
     history: Arc<TargetHistory>,
     /// The sequence number and the ID of the newest event that was read.
     newest: Option<(i64, Uuid)>,
+    /// The end of the log when it was last read.
+    log_end: Option<LogEnd>,
+}
+
+/// After a failover or a restore, a sequence number can recur, but not with the same time and facts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct LogEnd {
+    sequence: i64,
+    at: Option<Timestamp>,
+    facts_version: Uuid,
 }
 
 pub(crate) async fn target_history(tx: &Tx, organization: OrganizationId) -> Result<Arc<TargetHistory>, Error> {
+    let row = facts::snapshot(tx, organization).await?.row;
+    let log_end = Some(LogEnd { sequence: row.event_sequence, at: row.event_at, facts_version: row.facts_version });
     let cache = &tx.read_caches()?.targets;
     let entry = cache.entry(organization);
     let mut cached = lock(&entry).clone();
+    if cached.log_end == log_end {
+        return Ok(cached.history);
+    }
 
     let mut new = load_from(tx, organization, cached.newest.map_or(0, |(sequence, _)| sequence)).await?;
     if cached.newest.is_some() {
@@ -37,15 +54,14 @@ pub(crate) async fn target_history(tx: &Tx, organization: OrganizationId) -> Res
             new = load_from(tx, organization, 0).await?;
         }
     }
-    let Some(newest) = new.last() else { return Ok(cached.history) };
 
-    cached.newest = Some((newest.sequence, newest.id));
-    let history = Arc::make_mut(&mut cached.history);
+    cached.log_end = log_end;
+    cached.newest = new.last().map(|row| (row.sequence, row.id)).or(cached.newest);
     // Verifying the log reports an unreadable event.
     for (entry, kind) in new.iter().filter_map(|row| parse_entry(row).ok().zip(row.kind.parse().ok())) {
-        history.read(&entry, kind);
+        Arc::make_mut(&mut cached.history).read(&entry, kind);
     }
-    cache.set_size_and_evict(organization, history.size(), MAX_CACHED);
+    cache.set_size_and_evict(organization, cached.history.size(), MAX_CACHED);
     lock(&entry).clone_from(&cached);
     Ok(cached.history)
 }

@@ -36,8 +36,9 @@ pub struct QuorumSnapshot {
 /// The members who could approve for one policy, including those who did.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 struct EligibleApprovers {
-    /// At most [`MAX_NAMED_APPROVERS`].
+    /// The first [`MAX_NAMED_APPROVERS`] of them.
     members: Vec<MemberId>,
+    /// How many there were in all.
     count: usize,
 }
 

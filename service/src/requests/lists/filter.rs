@@ -138,7 +138,8 @@ impl FromStr for RequestDate {
 impl RequestQuery {
     /// Returns the project and the environment. A `project/name` that no environment has today is split into both.
     fn project_and_environment(&self, resources: &Resources) -> (Option<&str>, Option<&str>) {
-        let (project, environment) = (self.project.as_deref(), self.environment.as_deref());
+        let project = self.project.as_deref();
+        let environment = self.environment.as_deref();
         let unknown =
             environment.filter(|text| project.is_none() && matching_environments(text, resources).next().is_none());
         match unknown.and_then(|path| path.rsplit_once('/')) {
@@ -194,17 +195,14 @@ impl RequestQuery {
             let named = matching_environments(text, resources)
                 .filter(|environment| projects.as_ref().is_none_or(|ids| ids.contains(&environment.project.0)));
             let mut ids: Vec<_> = named.map(|environment| environment.id.0).collect();
-            match text.parse::<EnvironmentId>() {
-                Ok(_) if !ids.is_empty() => {}
-                Ok(deleted) => {
-                    ids.push(deleted.0);
-                    criteria.resource_groups.extend(projects);
-                }
+            let further = match text.parse::<EnvironmentId>() {
+                Ok(id) => ids.is_empty().then_some(id.0),
                 // The name also finds clusters that counted as it, and environments that had it.
-                Err(_) => {
-                    ids.push(environment_name_id(caller.organization, text));
-                    criteria.resource_groups.extend(projects);
-                }
+                Err(_) => Some(environment_name_id(caller.organization, text)),
+            };
+            if let Some(id) = further {
+                ids.push(id);
+                criteria.resource_groups.extend(projects);
             }
             criteria.resource_groups.push(ids);
         } else {

@@ -10,18 +10,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 /// The sequence numbers of the events during which something held.
-pub(super) type Span = RangeInclusive<u64>;
+pub type Span = RangeInclusive<u64>;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct ProtectionEvents {
     /// Changes of bindings and resources, each with its narrowest place.
-    local: Vec<(u64, Place)>,
+    local: BTreeMap<u64, Place>,
     /// The new versions and the archiving of each policy, by its ID and by its subject. Early events have no ID.
-    versions: BTreeMap<String, Vec<u64>>,
+    versions: BTreeMap<String, BTreeSet<u64>>,
     /// The last event of each policy's binding to a place, by the same keys.
     bound_until: BTreeMap<String, BTreeMap<Place, u64>>,
     /// The versions of each schedule, by its subject.
-    schedules: BTreeMap<String, Vec<u64>>,
+    schedules: BTreeMap<String, BTreeSet<u64>>,
 }
 
 impl ProtectionEvents {
@@ -48,7 +48,8 @@ impl ProtectionEvents {
 
     /// Reads an event of one of the [`Self::KINDS`], with the `changes` of its evidence.
     pub fn read(&mut self, entry: &SealedEntry, kind: K, changes: &[StateChange]) {
-        let (event, place) = (entry.sequence, entry.target.unwrap_or_default().narrowest_place());
+        let event = entry.sequence;
+        let place = entry.target.unwrap_or_default().narrowest_place();
         let id = changes.iter().find_map(|change| match change {
             StateChange::Policy { id, .. } | StateChange::PolicyArchived { id } => Some(*id),
             StateChange::Binding(binding) | StateChange::BindingRemoved(binding) => Some(binding.policy),
@@ -58,7 +59,7 @@ impl ProtectionEvents {
 
         match kind {
             K::BindingCreated | K::BindingChanged | K::BindingRemoved => {
-                self.local.push((event, place));
+                self.local.insert(event, place);
                 let until = if kind == K::BindingRemoved { event } else { u64::MAX };
                 for key in keys {
                     self.bound_until.entry(key).or_default().insert(place, until);
@@ -69,13 +70,13 @@ impl ProtectionEvents {
                     if kind == K::PolicyArchived {
                         self.end_bindings(key.clone(), changes, event);
                     }
-                    self.versions.entry(key).or_default().push(event);
+                    self.versions.entry(key).or_default().insert(event);
                 }
             }
             K::ScheduleCreated | K::ScheduleChanged | K::ScheduleArchived => {
-                self.schedules.entry(entry.subject.clone()).or_default().push(event);
+                self.schedules.entry(entry.subject.clone()).or_default().insert(event);
             }
-            _ => self.local.push((event, place)),
+            _ => _ = self.local.insert(event, place),
         }
     }
 
@@ -96,15 +97,16 @@ impl ProtectionEvents {
         reaches: impl Fn(Place, &Span) -> bool,
         today: &PolicySet,
         schedule_names: &BTreeSet<String>,
+        within: &Span,
     ) -> BTreeSet<u64> {
-        let local = self.local.iter().filter(|(event, place)| match place {
-            Place::Environment(_) => reaches(*place, &(*event..=*event)),
-            _ => reaches(*place, &(*event..=u64::MAX)),
+        let local = self.local.range(within.clone()).filter(|&(&event, &place)| match place {
+            Place::Environment(_) => reaches(place, &(event..=event)),
+            _ => reaches(place, &(event..=u64::MAX)),
         });
         let mut found = BTreeSet::from_iter(local.map(|(event, _)| *event));
 
         let mut add_versions = |key: &str, place: Place, until: u64| {
-            let versions = self.versions.get(key).into_iter().flatten();
+            let versions = self.versions.get(key).into_iter().flat_map(|events| events.range(within.clone()));
             found.extend(versions.take_while(|event| **event <= until && reaches(place, &(**event..=until))));
         };
         for (key, bindings) in &self.bound_until {
@@ -119,11 +121,12 @@ impl ProtectionEvents {
         }
 
         let schedules = schedule_names.iter().filter_map(|name| self.schedules.get(&format!("schedule {name}")));
-        found.extend(schedules.flatten().filter(|event| reaches(Place::Organization, &(**event..=u64::MAX))));
+        let versions = schedules.flat_map(|events| events.range(within.clone()));
+        found.extend(versions.filter(|event| reaches(Place::Organization, &(**event..=u64::MAX))));
         found
     }
 
     pub fn len(&self) -> usize {
-        self.local.len() + self.versions.values().chain(self.schedules.values()).map(Vec::len).sum::<usize>()
+        self.local.len() + self.versions.values().chain(self.schedules.values()).map(BTreeSet::len).sum::<usize>()
     }
 }

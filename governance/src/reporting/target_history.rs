@@ -15,6 +15,8 @@ use crate::support::names;
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 
+const WHOLE_LOG: Span = 0..=u64::MAX;
+
 /// The kinds about a session itself, which name no target.
 const SESSION_KINDS: [K; 10] = [
     K::BreakGlassStarted,
@@ -54,6 +56,8 @@ pub struct TargetHistory {
     /// Every environment that a project or a cluster ever had.
     environments: BTreeMap<Place, BTreeSet<EnvironmentId>>,
     sessions: BTreeMap<BreakGlassSessionId, KnownSession>,
+    /// The events of the [`SESSION_KINDS`], by sequence number.
+    session_events: BTreeMap<u64, (K, BreakGlassSessionId)>,
     protection: ProtectionEvents,
 }
 
@@ -79,11 +83,9 @@ pub struct Deletion {
 struct KnownSession {
     /// Includes what was added later.
     scope: BTreeSet<Place>,
-    /// What the clusters that it covered as a whole counted as then.
+    /// The environment names, such as `production`, that its clusters counted as when it started.
     cluster_names: BTreeSet<String>,
     active: Span,
-    /// Its events of the [`SESSION_KINDS`].
-    events: Vec<(u64, K)>,
 }
 
 impl TargetHistory {
@@ -97,7 +99,8 @@ impl TargetHistory {
         if SESSION_KINDS.contains(&kind) {
             return self.read_session(entry, kind);
         }
-        let (has_name, protects) = (NAMING_KINDS.contains(&kind), ProtectionEvents::KINDS.contains(&kind));
+        let has_name = NAMING_KINDS.contains(&kind);
+        let protects = ProtectionEvents::KINDS.contains(&kind);
         if !has_name && !protects {
             return;
         }
@@ -166,13 +169,12 @@ impl TargetHistory {
             scope: BTreeSet::new(),
             cluster_names: BTreeSet::new(),
             active: entry.sequence..=u64::MAX,
-            events: Vec::new(),
         });
         let is_covered = |cluster: &Place| scope.contains(cluster) || scope.contains(&Place::Organization);
         let clusters = self.cluster_names.iter().filter(|(cluster, _)| is_covered(cluster));
         session.cluster_names.extend(clusters.flat_map(|(_, keys)| keys.clone()));
         session.scope.extend(scope);
-        session.events.push((entry.sequence, kind));
+        self.session_events.insert(entry.sequence, (kind, id));
         if matches!(kind, K::BreakGlassRevoked | K::BreakGlassExpired) {
             session.active = *session.active.start()..=entry.sequence;
         }
@@ -258,7 +260,8 @@ impl TargetHistory {
 
     /// Whether a session covered any part of one of these places, while it was active.
     pub fn covers(&self, session: BreakGlassSessionId, places: &BTreeSet<Place>) -> bool {
-        self.sessions.get(&session).is_some_and(|session| self.is_covered(places, session))
+        let Some(KnownSession { scope, active, .. }) = self.sessions.get(&session) else { return false };
+        scope.iter().any(|covered| self.overlaps_any(*covered, places, active))
     }
 
     /// Whether a session covered a whole cluster that counted as this environment name then.
@@ -266,14 +269,11 @@ impl TargetHistory {
         self.sessions.get(&session).is_some_and(|session| session.cluster_names.contains(&names::key(name)))
     }
 
-    fn is_covered(&self, places: &BTreeSet<Place>, session: &KnownSession) -> bool {
-        session.scope.iter().any(|covered| self.overlaps_any(*covered, places, &session.active))
-    }
-
     /// Returns the own events of the sessions that covered a place from each of the `groups`. Their uses aren't among them.
-    pub fn session_events(&self, groups: &[BTreeSet<Place>]) -> impl Iterator<Item = (u64, K)> {
-        let sessions = self.sessions.values().filter(|one| groups.iter().all(|places| self.is_covered(places, one)));
-        sessions.flat_map(|session| session.events.iter().copied())
+    pub fn session_events(&self, groups: &[BTreeSet<Place>], within: Span) -> impl Iterator<Item = (u64, K)> {
+        let events = self.session_events.range(within);
+        let covering = events.filter(|(_, (_, session))| groups.iter().all(|places| self.covers(*session, places)));
+        covering.map(|(event, (kind, _))| (*event, *kind))
     }
 
     /// Returns the events that changed the protection of any part of these places. The log doesn't say which schedules
@@ -283,8 +283,9 @@ impl TargetHistory {
         places: &BTreeSet<Place>,
         today: &PolicySet,
         schedule_names: &BTreeSet<String>,
+        within: Span,
     ) -> BTreeSet<u64> {
-        self.protection.find(|place, span| self.overlaps_any(place, places, span), today, schedule_names)
+        self.protection.find(|place, span| self.overlaps_any(place, places, span), today, schedule_names, &within)
     }
 
     /// Returns the events of a resource's **History**, except the uses of break-glass: the changes of its protection as
@@ -295,13 +296,14 @@ impl TargetHistory {
                 [resource, Place::Organization].contains(&place) || resource.scope() == Scope::Environment;
             can_contain && self.overlap(place, resource, span)
         };
-        let mut events = self.protection.find(contains, today, schedule_names);
+        let mut events = self.protection.find(contains, today, schedule_names, &WHOLE_LOG);
 
         let is_milestone = |kind: K| {
             matches!(kind, K::BreakGlassStarted | K::BreakGlassRevoked | K::BreakGlassExpired | K::BreakGlassReviewed)
         };
         let groups = [BTreeSet::from([resource])];
-        events.extend(self.session_events(&groups).filter(|(_, kind)| is_milestone(*kind)).map(|(event, _)| event));
+        let milestones = self.session_events(&groups, WHOLE_LOG).filter(|(_, kind)| is_milestone(*kind));
+        events.extend(milestones.map(|(event, _)| event));
         events
     }
 

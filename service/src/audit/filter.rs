@@ -2,7 +2,7 @@
 
 use super::targets::TargetLookup;
 use crate::Error;
-use crate::store::audit::log::{self, Cursor, EventCriteria};
+use crate::store::audit::log::{self, Cursor, EventCriteria, FurtherEvents};
 use crate::store::organization::facts;
 use crate::store::{Tx, requests};
 use governance::event::EventKind;
@@ -12,7 +12,6 @@ use governance::organization::resources::Resources;
 use governance::reporting::target_history::TargetHistory;
 use governance::wire::events::EventView;
 use governance::{Place, Scope, Timestamp};
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// Criteria for searching the audit log. Absent fields match everything, and an unknown name matches nothing. A
@@ -86,7 +85,7 @@ impl AuditFilter {
             criteria.request = Some(id);
             criteria.text = None;
         }
-        criteria.target_events = further_events(tx, context, &criteria.targets).await?;
+        criteria.further = FurtherEvents::load(tx, context.organization, &criteria.targets).await?;
         Ok(Some(criteria))
     }
 
@@ -100,7 +99,7 @@ impl AuditFilter {
             actor,
             kinds,
             targets: lookup.resolve([&self.project, &self.environment, &self.cluster])?,
-            target_events: BTreeSet::new(),
+            further: FurtherEvents::default(),
             request,
             session: self.session,
             from: self.from,
@@ -163,23 +162,6 @@ pub(crate) fn resolve_optional<T>(text: Option<&str>, find: impl FnOnce(&str) ->
         Some(text) => find(text).map(Some),
         None => Some(None),
     }
-}
-
-/// Returns the events that count as those of the targets, although they don't name them: changes of their protection,
-/// their break-glass sessions, and the deletion of an environment's project.
-async fn further_events(tx: &Tx, context: &AuditContext, targets: &[BTreeSet<Place>]) -> Result<BTreeSet<i64>, Error> {
-    let AuditContext { organization, history, .. } = context;
-    let Some((narrowest, others)) = targets.split_first() else { return Ok(BTreeSet::new()) };
-    let facts = facts::load(tx, *organization).await?;
-
-    let mut events = log::protection_changes(tx, *organization, narrowest, history, &facts).await?;
-    events.extend(narrowest.iter().filter_map(|place| history.deletion(*place)).map(|one| one.event));
-    for places in others {
-        let also = log::protection_changes(tx, *organization, places, history, &facts).await?;
-        events.retain(|event| also.contains(event));
-    }
-    events.extend(history.session_events(targets).map(|(event, _)| event));
-    Ok(events.into_iter().map(u64::cast_signed).collect())
 }
 
 async fn resolve_request(tx: &Tx, organization: OrganizationId, text: &str) -> Result<Option<RequestId>, Error> {

@@ -13,7 +13,7 @@ use sea_orm::sea_query::SelectStatement;
 use sea_orm::{ConnectionTrait, DatabaseBackend, Statement};
 use service::store::Tx;
 use service::store::audit::log::Cursor;
-use service::store::audit::log::search::{EventCriteria, ScanBounds, scans, select, select_within};
+use service::store::audit::log::search::{EventCriteria, ScanBounds, scans, select, select_listed, select_within};
 use service::store::organization::first_approval;
 
 async fn world_with_large_log() -> (World, SampleOrganization) {
@@ -135,11 +135,14 @@ async fn combined_filters_avoid_a_table_scan() {
         several.clone(),
         EventCriteria { prominent: true, ..several.clone() },
         EventCriteria { actor: Some(cast.ana.member), ..several.clone() },
-        EventCriteria { targets: targets.clone(), target_events: (1_001..1_200).collect(), ..several.clone() },
+        EventCriteria { targets: targets.clone(), ..several.clone() },
         EventCriteria { targets: targets.clone(), actor: Some(cast.ana.member), ..EventCriteria::default() },
         EventCriteria { targets, from: Some(noon() - TimeDelta::days(3)), ..several },
     ] {
-        let seen = plan(&tx, &select(cast.organization, &criteria, &ScanBounds { after: None, limit: 51 })).await;
+        let bounds = ScanBounds { after: None, limit: 51 };
+        let listed = select_listed(cast.organization, &criteria, &bounds, &(1_001..1_200).collect());
+        let mut seen = plan(&tx, &select(cast.organization, &criteria, &bounds)).await;
+        seen.extend(plan(&tx, &listed).await);
         assert!(!has_table_scan(&seen), "{criteria:?}: {seen:#?}");
     }
 }

@@ -119,7 +119,7 @@ impl ExportWriter for JsonlExportWriter {
         let number = |sequence: i64| u64::try_from(sequence).or_internal();
         let (after, through) = (number(range.after)?, number(range.through)?);
         let included: BTreeSet<i64> = match &self.criteria {
-            Some(criteria) if *criteria == EventCriteria::default() => (range.after + 1..=range.through).collect(),
+            Some(criteria) if criteria.matches_all() => (range.after + 1..=range.through).collect(),
             Some(criteria) => events_in_range(tx, &self.context, criteria, range)
                 .await?
                 .into_iter()

@@ -1,6 +1,7 @@
 //! Reads the audit log.
 
 mod cursor;
+mod further;
 mod place;
 mod policy;
 mod rows;
@@ -10,8 +11,8 @@ mod targets;
 mod text;
 
 pub use cursor::Cursor;
+pub use further::FurtherEvents;
 pub use place::for_place;
-pub(crate) use place::protection_changes;
 pub use policy::for_policy;
 pub use search::EventCriteria;
 pub(crate) use targets::{CachedTargets, target_history};

@@ -10,7 +10,6 @@ use crate::{Error, OrInternal};
 use governance::event::EventKind as K;
 use governance::ids::OrganizationId;
 use governance::organization::resources::{Resources, Target};
-use governance::reporting::target_history::TargetHistory;
 use governance::wire::events::EventView;
 use governance::{Facts, Place};
 use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait};
@@ -27,7 +26,8 @@ pub async fn for_place(
     before: Option<i64>,
     limit: u64,
 ) -> Result<Vec<EventView>, Error> {
-    let (before, count) = (before.unwrap_or(i64::MAX), usize::try_from(limit).or_internal()?);
+    let before = before.unwrap_or(i64::MAX);
+    let count = usize::try_from(limit).or_internal()?;
     let history = target_history(tx, organization).await?;
     let schedules = schedule_names(tx, organization, &[place.target(&facts.resources)], &facts.resources).await?;
     let known = history.of_resource(place, &facts.policies, &schedules);
@@ -50,23 +50,8 @@ pub async fn for_place(
     build_views(tx, found, &facts.roster).await
 }
 
-/// Returns the sequence numbers of the events that changed the protection of any part of these places. They can have
-/// been deleted.
-pub(crate) async fn protection_changes(
-    tx: &Tx,
-    organization: OrganizationId,
-    places: &BTreeSet<Place>,
-    history: &TargetHistory,
-    facts: &Facts,
-) -> Result<BTreeSet<u64>, Error> {
-    let within = places.iter().flat_map(|place| history.environments_ever_in(*place).map(Place::Environment));
-    let targets = Vec::from_iter(within.chain(places.iter().copied()).map(|place| history.target(place)));
-    let schedules = schedule_names(tx, organization, &targets, &facts.resources).await?;
-    Ok(history.protection_changes(places, &facts.policies, &schedules))
-}
-
 /// Returns every name of the schedules that reach one of the targets, or did in an earlier version.
-async fn schedule_names(
+pub(super) async fn schedule_names(
     tx: &Tx,
     organization: OrganizationId,
     targets: &[Target],

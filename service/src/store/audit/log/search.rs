@@ -8,12 +8,13 @@
 //!
 //! - Its own columns name them.
 //! - `related_events` lists it: a pipeline acted for that person, or its request affects that target among others.
-//! - [`EventCriteria::target_events`] lists it, such as the start of a break-glass session.
+//! - [`FurtherEvents`] lists it, such as the start of a break-glass session. This scan comes last, and covers only the
+//!   stretch of the log that the page spans.
 //!
 //! Text isn't matched here, but in `text.rs`. `service/benches/audit.rs` measures searches, and
 //! `service/tests/audit/plans.rs` checks their query plans in both databases.
 
-use super::Cursor;
+use super::{Cursor, FurtherEvents};
 use crate::store::Tx;
 use crate::store::entities::events::{self, Column as C};
 use crate::store::entities::related_events::{self as related, Column as R};
@@ -24,6 +25,7 @@ use governance::ids::{BreakGlassSessionId, MemberId, OrganizationId, RequestId};
 use governance::{Place, Scope, Timestamp};
 use sea_orm::sea_query::{Asterisk, Expr, ExprTrait, Order, Query, SelectStatement, UnionType};
 use sea_orm::{ColumnTrait, Condition, Iterable};
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
@@ -37,7 +39,7 @@ const MAX_SCANNED_TARGETS: usize = 50;
 const SCAN_ALIAS: &str = "walk";
 
 /// The filters of an audit log search. Unset fields match all events.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default)]
 pub struct EventCriteria {
     /// The member who acted, or for whom a pipeline did.
     pub actor: Option<MemberId>,
@@ -45,8 +47,8 @@ pub struct EventCriteria {
     pub kinds: Vec<EventKind>,
     /// An event must belong to a place of each group. A group's places have one scope, and the narrowest comes first.
     pub targets: Vec<BTreeSet<Place>>,
-    /// The sequence numbers of further events that count as the targets', such as the new versions of their policies.
-    pub target_events: BTreeSet<i64>,
+    /// Further events that count as the targets', such as the new versions of their policies.
+    pub further: FurtherEvents,
     pub request: Option<RequestId>,
     pub session: Option<BreakGlassSessionId>,
     /// The inclusive start of the time range.
@@ -100,6 +102,13 @@ impl EventCriteria {
         self.from.is_some() || self.until.is_some()
     }
 
+    pub fn matches_all(&self) -> bool {
+        let Self { actor, kinds, targets, further: _, request, session, from, until, prominent, text } = self;
+        let has_subject = actor.is_some() || !targets.is_empty() || request.is_some() || session.is_some();
+        let has_period = from.is_some() || until.is_some();
+        !has_subject && !has_period && kinds.is_empty() && !prominent && text.is_none()
+    }
+
     fn actor(&self) -> Option<Party> {
         self.actor.map(|id| Party { column: C::ActorId, ids: vec![id.0] })
     }
@@ -142,9 +151,21 @@ pub(super) async fn find(
     after: Option<Cursor>,
     limit: u64,
 ) -> Result<EventRowPage, Error> {
-    let query = select(organization, criteria, &ScanBounds { after, limit: limit + 1 });
-    let mut rows = super::rows::read(tx, &query).await?;
+    let bounds = ScanBounds { after, limit: limit + 1 };
     let page_size = usize::try_from(limit).or_internal()?;
+    let mut rows = super::rows::read(tx, &select(organization, criteria, &bounds)).await?;
+
+    // An event that is older than a full page can't be on it.
+    let beyond_page = rows.get(page_size).filter(|_| !criteria.is_sorted_by_time());
+    let oldest = beyond_page.map_or(0, |row| row.sequence);
+    let before = if let Some(Cursor::Sequence(last)) = after { last } else { i64::MAX };
+    let listed = criteria.further.within(oldest..=before.saturating_sub(1));
+    if !listed.is_empty() {
+        rows.extend(super::rows::read(tx, &select_listed(organization, criteria, &bounds, &listed)).await?);
+        rows.sort_by_key(|row| Reverse((criteria.is_sorted_by_time().then_some(row.at), row.sequence)));
+        rows.dedup_by_key(|row| row.sequence);
+    }
+
     let has_more = rows.len() > page_size;
     rows.truncate(page_size);
     let cursor = |row: &events::Model| Cursor::for_event(criteria, row.at, row.sequence);
@@ -164,8 +185,8 @@ pub fn select_within(
     filter = filter.add_option(criteria.actor().as_ref().map(Party::has_event));
     if !criteria.targets.is_empty() {
         let own = criteria.targets.iter().map(belongs_to).fold(Condition::all(), Condition::add);
-        let listed = criteria.target_events.iter().filter(|one| (after + 1..=through).contains(one));
-        filter = filter.add(Condition::any().add(own).add(has_sequence(listed.copied())));
+        let listed = criteria.further.within(after + 1..=through);
+        filter = filter.add(Condition::any().add(own).add(has_sequence(listed.into_iter())));
     }
 
     let mut query = select_events(organization);
@@ -173,7 +194,7 @@ pub fn select_within(
     query.order_by(C::Sequence, Order::Asc).take()
 }
 
-/// Builds the query for a page, the newest event first.
+/// Builds the query for a page without its further events, the newest event first.
 pub fn select(organization: OrganizationId, criteria: &EventCriteria, bounds: &ScanBounds) -> SelectStatement {
     let mut scans = scans(organization, criteria, bounds);
     if scans.len() == 1 {
@@ -214,16 +235,22 @@ pub fn scans(organization: OrganizationId, criteria: &EventCriteria, bounds: &Sc
         }
         _ => scans.push(page.events(checks(&parties).add_option(of_kinds.clone()))),
     }
-
-    if !criteria.target_events.is_empty() {
-        let checks = checks(criteria.actor().as_slice()).add_option(of_kinds);
-        let before = if let Some(Cursor::Sequence(last)) = bounds.after { last } else { i64::MAX };
-        // Without further checks, the newest fill the page.
-        let count = usize::try_from(bounds.limit).ok().filter(|_| checks.is_empty()).unwrap_or(usize::MAX);
-        let listed = criteria.target_events.range(..before).rev().take(count).copied();
-        scans.push(page.events(without_index(checks).add(has_sequence(listed))));
-    }
     scans
+}
+
+/// Builds the query for a page of the `listed` events. They belong to the targets, so it checks only the other criteria.
+pub fn select_listed(
+    organization: OrganizationId,
+    criteria: &EventCriteria,
+    bounds: &ScanBounds,
+    listed: &BTreeSet<i64>,
+) -> SelectStatement {
+    let of_actor = criteria.actor().as_ref().map(Party::has_event);
+    let checks = criteria.conditions().add_option(of_actor).add_option(has_kind(&criteria.kinds));
+    // Without further checks, the newest fill the page.
+    let count = if checks.is_empty() { bounds.limit as usize } else { listed.len() };
+    let newest = listed.iter().rev().take(count).copied();
+    PageScan { organization, criteria, bounds }.events(without_index(checks).add(has_sequence(newest)))
 }
 
 /// Builds the scans of one page.

@@ -28,7 +28,7 @@ pub async fn create_delegation(
         errors.add("delegate", t!(delegation.delegate_missing));
     }
     let mut day = |field: &str, text: &str| {
-        text.trim().parse().unwrap_or_else(|_| {
+        governance::timing::written::parse_day(text).unwrap_or_else(|| {
             errors.add(field, t!(delegation.day_missing));
             NaiveDate::MIN
         })

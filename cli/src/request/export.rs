@@ -4,6 +4,7 @@ use super::filter::FilterArgs;
 use crate::client::{Client, ServerArgs};
 use crate::output::OutputFormat;
 use crate::{Streams, download, exit};
+use governance::timing::written::WrittenTime;
 use std::io;
 use std::path::PathBuf;
 
@@ -28,7 +29,7 @@ pub struct Args {
 
 /// Refuses a date, because `--from … --to …` reads as a period.
 fn parse_file_name(text: &str) -> Result<PathBuf, &'static str> {
-    let is_date = text.parse::<chrono::NaiveDate>().is_ok() || text.parse::<governance::Timestamp>().is_ok();
+    let is_date = WrittenTime::parse(text).is_some();
     if is_date { Err(t!(help.request_export_date_as_file)) } else { Ok(text.into()) }
 }
 

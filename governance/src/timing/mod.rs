@@ -7,4 +7,5 @@ pub mod schedule;
 pub mod start;
 pub mod superseding;
 pub mod time;
+pub mod written;
 pub mod zone;

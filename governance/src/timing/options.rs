@@ -12,11 +12,12 @@ use crate::policy::TicketRule;
 use crate::policy::ticket::{MAX_TICKET_CHARS, is_ticket_char};
 use crate::support::fields::{FieldErrors, required_line};
 use crate::support::sessions::{Session, is_holder_authorized};
-use crate::timing::schedule::{Period, parse_local};
+use crate::timing::schedule::Period;
 use crate::timing::start::{Coverage, MAX_WAIT};
 use crate::timing::time::instant_in_words;
+use crate::timing::written::WrittenTime;
 use crate::timing::zone::Tz;
-use chrono::{Days, NaiveDate, SubsecRound, TimeDelta, TimeZone};
+use chrono::{Days, SubsecRound, TimeDelta};
 use serde::{Deserialize, Serialize};
 
 /// The value of `notBefore` that stands for the next time at which all schedules are open.
@@ -188,22 +189,18 @@ fn given(text: &Option<String>) -> Option<&str> {
     text.as_deref().map(str::trim).filter(|text| !text.is_empty())
 }
 
-/// Parses an instant with its offset, or a local time of `zone`. Of a time that occurs twice, it takes the first.
-/// A date stands for the start of the day that is `days_later`.
+/// Parses a planned or stated time, to the second. Refuses one that the clocks of `zone` skip.
 pub(crate) fn parse_instant(
     text: &str,
     zone: Tz,
     days_later: Days,
     invalid: &'static str,
 ) -> Result<Timestamp, &'static str> {
-    if let Some(day) = text.parse::<NaiveDate>().ok().filter(|_| text.find('-') == Some(4)) {
-        return Ok(crate::timing::time::start_of_day(day + days_later, zone));
+    let written = WrittenTime::parse(text).ok_or(invalid)?;
+    if written.is_skipped_in(zone) {
+        return Err(t!(timing.time_skipped));
     }
-    if let Some(local) = parse_local(text) {
-        return zone.from_local_datetime(&local).earliest().map(|at| at.to_utc()).ok_or(t!(timing.time_skipped));
-    }
-    let without_seconds = || chrono::DateTime::parse_from_str(text, "%Y-%m-%dT%H:%M%#z").map(|at| at.to_utc());
-    text.parse::<Timestamp>().or_else(|_| without_seconds()).map(|at| at.trunc_subsecs(0)).map_err(|_| invalid)
+    Ok(written.instant(zone, days_later).trunc_subsecs(0))
 }
 
 fn check_tickets(text: &str, errors: &mut FieldErrors) -> Vec<String> {

@@ -3,8 +3,6 @@
 use crate::Timestamp;
 use crate::timing::zone::{Tz, offset_in_words};
 use chrono::{NaiveDate, NaiveTime, Offset, TimeDelta, TimeZone};
-use serde::de::Error as _;
-use serde::{Deserialize, Deserializer};
 
 /// Returns the first instant of a local day. If midnight occurs twice, returns the first one. If the clocks skip
 /// midnight or the whole day, returns the next minute that exists.
@@ -13,18 +11,6 @@ pub fn start_of_day(day: NaiveDate, zone: Tz) -> Timestamp {
     let minutes = (0..2 * 24 * 60).map(|minute| midnight + TimeDelta::minutes(minute));
     let mut existing = minutes.filter_map(|minute| zone.from_local_datetime(&minute).earliest());
     existing.next().map_or_else(|| midnight.and_utc(), |start| start.to_utc())
-}
-
-/// Deserializes a date, with an error message that explains the format.
-pub fn deserialize_day<'de, D: Deserializer<'de>>(deserializer: D) -> Result<NaiveDate, D::Error> {
-    String::deserialize(deserializer)?.parse().map_err(|_| D::Error::custom(t!(fields.not_a_day)))
-}
-
-/// Like [`deserialize_day`], for an optional field.
-pub fn deserialize_optional_day<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<NaiveDate>, D::Error> {
-    #[derive(Deserialize)]
-    struct Day(#[serde(deserialize_with = "deserialize_day")] NaiveDate);
-    Ok(Option::<Day>::deserialize(deserializer)?.map(|day| day.0))
 }
 
 /// Formats a date, such as "12 December 2026".

@@ -18,11 +18,11 @@ pub struct DelegationBody {
     pub delegate: String,
     /// The first day, in the organization's time zone, such as `2026-06-08`.
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = Date))]
-    #[serde(deserialize_with = "crate::timing::time::deserialize_day")]
+    #[serde(deserialize_with = "crate::timing::written::deserialize_day")]
     pub first_day: NaiveDate,
     /// The last day. A delegation can last at most 90 days.
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = Date))]
-    #[serde(deserialize_with = "crate::timing::time::deserialize_day")]
+    #[serde(deserialize_with = "crate::timing::written::deserialize_day")]
     pub last_day: NaiveDate,
     /// A note for the delegate.
     #[serde(default)]

@@ -40,6 +40,7 @@ pub struct SimulationBody {
     /// The time of the request. Defaults to now.
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(deserialize_with = "crate::timing::written::deserialize_optional_time")]
     pub at: Option<Timestamp>,
     /// An optional payload, for policies with a `changes` condition. The response includes its digest. Without a
     /// payload, every `changes` condition is true.

@@ -52,8 +52,10 @@ macro_rules! filtered {
             /// Filter by break-glass session id.
             session: Option<Uuid>,
             /// Return only events at or after this time.
+            #[serde(default, deserialize_with = "governance::timing::written::deserialize_optional_time")]
             from: Option<DateTime<Utc>>,
             /// Return only events before this time.
+            #[serde(default, deserialize_with = "governance::timing::written::deserialize_optional_time")]
             until: Option<DateTime<Utc>>,
             /// Return only events that the audit log highlights as important.
             #[serde(default)]

@@ -30,8 +30,10 @@ struct ReportQuery {
     #[param(pattern = "^(json|csv|html)$")]
     format: Option<String>,
     /// Only requests that ran at or after this time. For those that didn't run, their approval counts.
+    #[serde(default, deserialize_with = "governance::timing::written::deserialize_optional_time")]
     from: Option<DateTime<Utc>>,
     /// Only requests that ran before this time.
+    #[serde(default, deserialize_with = "governance::timing::written::deserialize_optional_time")]
     until: Option<DateTime<Utc>>,
     /// The time zone of the times that people read, such as `Europe/London`. Defaults to the organization's.
     timezone: Option<String>,

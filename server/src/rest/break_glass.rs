@@ -62,8 +62,10 @@ macro_rules! filtered {
             /// Filter by cluster slug or id. Matches sessions that covered the cluster or an environment that it hosts.
             cluster: Option<String>,
             /// Return only sessions that started at or after this time.
+            #[serde(default, deserialize_with = "governance::timing::written::deserialize_optional_time")]
             from: Option<DateTime<Utc>>,
             /// Return only sessions that started before this time.
+            #[serde(default, deserialize_with = "governance::timing::written::deserialize_optional_time")]
             until: Option<DateTime<Utc>>,
             /// Search the reason, the holder's name, the targets, and the skipped policies and freezes for this text,
             /// ignoring case.

@@ -36,7 +36,7 @@ struct InsightsQuery {
     period: Option<String>,
     /// The last day, such as `2026-01-31`. Defaults to today.
     #[param(value_type = Option<String>, format = Date)]
-    #[serde(default, deserialize_with = "governance::timing::time::deserialize_optional_day")]
+    #[serde(default, deserialize_with = "governance::timing::written::deserialize_optional_day")]
     until: Option<NaiveDate>,
 }
 
@@ -50,7 +50,7 @@ struct InsightsExportQuery {
     period: Option<String>,
     /// The last day, such as `2026-01-31`. Defaults to today.
     #[param(value_type = Option<String>, format = Date)]
-    #[serde(default, deserialize_with = "governance::timing::time::deserialize_optional_day")]
+    #[serde(default, deserialize_with = "governance::timing::written::deserialize_optional_day")]
     until: Option<NaiveDate>,
     /// Start with a byte order mark, which Excel needs to read UTF-8.
     #[serde(default)]
@@ -66,11 +66,11 @@ struct InsightsExportQuery {
 struct Filter {
     /// The first day. Defaults to 4 weeks before `until`.
     #[param(value_type = Option<String>, format = Date)]
-    #[serde(default, deserialize_with = "governance::timing::time::deserialize_optional_day")]
+    #[serde(default, deserialize_with = "governance::timing::written::deserialize_optional_day")]
     from: Option<NaiveDate>,
     /// The last day. Defaults to today.
     #[param(value_type = Option<String>, format = Date)]
-    #[serde(default, deserialize_with = "governance::timing::time::deserialize_optional_day")]
+    #[serde(default, deserialize_with = "governance::timing::written::deserialize_optional_day")]
     until: Option<NaiveDate>,
     /// Return only requests that required approval under the policy with this id.
     policy: Option<Uuid>,

@@ -162,7 +162,7 @@ struct CalendarQuery {
     /// The environment's name or id.
     environment: Option<String>,
     /// The first day, in the organization's time zone. Defaults to today.
-    #[serde(default, deserialize_with = "governance::timing::time::deserialize_optional_day")]
+    #[serde(default, deserialize_with = "governance::timing::written::deserialize_optional_day")]
     from: Option<NaiveDate>,
     /// The number of weeks, from 1 to 53. Defaults to 6.
     weeks: Option<u32>,

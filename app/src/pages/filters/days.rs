@@ -3,11 +3,12 @@
 use chrono::{Datelike, Days, Months, NaiveDate, SecondsFormat};
 use governance::Timestamp;
 use governance::timing::time::start_of_day;
+use governance::timing::written::parse_day;
 use governance::timing::zone::Tz;
 use leptos::prelude::*;
 use words::view;
 
-use super::{parse_or_none, parse_query_param};
+use super::parse_query_param;
 use crate::kit::{Button, Glyph, Icon, Menu, MenuItem, Tab, TextInput};
 use crate::moment::Moment;
 
@@ -27,7 +28,7 @@ pub struct DayRange {
 impl DayRange {
     /// Parses the range from the current page's query string. Adds a warning for each invalid value.
     pub fn from_url(warnings: &mut Vec<String>) -> Self {
-        let mut day = |name| parse_query_param(name, warnings, parse_or_none, t!(filters.not_a_day));
+        let mut day = |name| parse_query_param(name, warnings, parse_day, t!(filters.not_a_day));
         let days = Self { from: day(FROM), until: day(UNTIL) };
         if days.is_reversed() {
             warnings.push(t!(filters.days_reversed).to_owned());

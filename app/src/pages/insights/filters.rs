@@ -2,6 +2,7 @@
 
 use chrono::{Days, NaiveDate};
 use governance::reporting::insights::{Period, Span};
+use governance::timing::written::parse_day;
 use uuid::Uuid;
 
 use crate::page;
@@ -18,7 +19,7 @@ pub struct InsightsQuery {
 impl InsightsQuery {
     pub fn from_url(today: NaiveDate) -> Self {
         let period = page::query("period").and_then(|text| text.parse().ok()).unwrap_or_default();
-        let until = page::query("until").and_then(|text| text.parse().ok()).filter(|day| *day < today);
+        let until = page::query("until").and_then(|text| parse_day(&text)).filter(|day| *day < today);
         Self { period, until }
     }
 

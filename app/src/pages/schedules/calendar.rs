@@ -1,8 +1,9 @@
 //! `/calendar?environment={id}&from=2027-01-04`: the freezes and planned requests of an environment.
 
-use chrono::{Days, NaiveDate, Weekday};
+use chrono::{Days, Weekday};
 use governance::ids::EnvironmentId;
 use governance::policy::production::production_names;
+use governance::timing::written::parse_day;
 use governance::wire::directory::ProjectView;
 use governance::wire::requests::TargetBody;
 use governance::wire::schedules::CalendarView;
@@ -50,7 +51,7 @@ async fn load() -> Result<(Option<CalendarView>, Vec<Choice>, Moment), AppError>
 
 async fn load_calendar(environment: String) -> Result<(CalendarView, Moment), AppError> {
     let moment = Moment::load_in_organization().await?;
-    let day = page::query("from").and_then(|day| day.parse::<NaiveDate>().ok());
+    let day = page::query("from").and_then(|day| parse_day(&day));
     let monday = day.unwrap_or_else(|| moment.today()).week(Weekday::Mon).checked_first_day();
     let target = TargetBody { environment: Some(environment), ..TargetBody::default() };
     match schedules::calendar(&system()?, &caller().await?, &target, monday, WEEKS).await {

@@ -1,10 +1,11 @@
 //! The simulator's input. All of it is in the query string, so that a simulation can be shared as a link.
 
-use chrono::{DateTime, NaiveDateTime, TimeDelta, TimeZone};
+use chrono::Days;
 use governance::Timestamp;
 use governance::payloads::danger::{Assessment, Dangers, Doubt};
 use governance::request::Verdict;
 use governance::timing::options::OptionsBody;
+use governance::timing::written::WrittenTime;
 use governance::timing::zone::Tz;
 use governance::wire::directory::ProjectView;
 use governance::wire::requests::TargetBody;
@@ -152,20 +153,8 @@ impl SimulatorInput {
     }
 }
 
-/// Parses an RFC 3339 timestamp, or a local time in `zone`. An ambiguous local time resolves to its first occurrence. A
-/// time in a daylight saving gap moves forward by the length of the gap.
 fn parse_time(text: &str, zone: Tz) -> Result<Timestamp, &'static str> {
-    if let Ok(at) = DateTime::parse_from_rfc3339(text) {
-        return Ok(at.to_utc());
-    }
-    let formats = [LOCAL_TIME_FORMAT, "%Y-%m-%dT%H:%M:%S"];
-    let local = formats.into_iter().find_map(|format| NaiveDateTime::parse_from_str(text, format).ok());
-    let local = local.ok_or(t!(simulator.time_invalid))?;
-    if let Some(at) = zone.from_local_datetime(&local).earliest() {
-        return Ok(at.to_utc());
-    }
-    let before = zone.from_local_datetime(&(local - TimeDelta::hours(3))).earliest();
-    before.map(|at| at.to_utc() + TimeDelta::hours(3)).ok_or(t!(simulator.time_skipped))
+    Ok(WrittenTime::parse(text).ok_or(t!(simulator.time_invalid))?.instant(zone, Days::new(0)))
 }
 
 #[cfg(test)]

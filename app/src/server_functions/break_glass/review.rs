@@ -39,7 +39,7 @@ pub async fn review_session(
             continue;
         }
         rows.push(row);
-        let due = due.parse().unwrap_or_else(|_| {
+        let due = governance::timing::written::parse_day(&due).unwrap_or_else(|| {
             errors.add(format!("due-{row}"), t!(break_glass_session.day_missing));
             NaiveDate::MAX
         });

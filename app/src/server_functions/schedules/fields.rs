@@ -1,5 +1,6 @@
 //! The schedule form's fields, and their conversion to and from a schedule.
 
+use governance::timing::written::parse_day;
 use std::collections::BTreeSet;
 
 use chrono::{Datelike, Days, NaiveDate, NaiveTime, TimeDelta, Weekday};
@@ -335,8 +336,8 @@ impl WindowFields {
                 // Validation reports a start that can't be read.
                 let first = parse_local(&self.start).unwrap_or_default().date();
                 let rule = rule_for(choice, first).ok_or(("repeat", t!(schedules.rule_missing)))?;
-                let until = (!self.until.is_empty()).then(|| self.until.parse::<NaiveDate>()).transpose();
-                let until = until.map_err(|_| ("until", t!(schedules.until_invalid)))?;
+                let until = (!self.until.is_empty()).then(|| parse_day(&self.until));
+                let until = until.map(|day| day.ok_or(("until", t!(schedules.until_invalid)))).transpose()?;
                 Some(until.map_or_else(|| rule.clone(), |day| format!("{rule};UNTIL={}", day.format("%Y%m%d"))))
             }
         };

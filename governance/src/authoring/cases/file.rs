@@ -10,6 +10,7 @@ use crate::organization::labels::Labels;
 use crate::organization::people::Permission;
 use crate::policy::PolicyBody;
 use crate::request::{StateName, Verdict};
+use crate::timing::written::parse_timestamp;
 use crate::timing::zone::Tz;
 use crate::wire::break_glass::ScopeBody;
 use serde::de::value::MapAccessDeserializer;
@@ -252,10 +253,7 @@ impl<'de> Visitor<'de> for FreezeEntryVisitor {
 }
 
 fn deserialize_timestamp<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Timestamp, D::Error> {
-    deserialize_parsed(deserializer, t!(policy_tests.expected_time), |text| {
-        // Unlike `parse_from_rfc3339`, this also reads the `+0000` of `date +%z`.
-        text.parse().ok()
-    })
+    deserialize_parsed(deserializer, t!(policy_tests.expected_time), parse_timestamp)
 }
 
 fn deserialize_optional_timestamp<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Timestamp>, D::Error> {

@@ -3,6 +3,7 @@
 use super::Repeat;
 use crate::support::fields::{FieldErrors, required_line};
 use crate::timing::time::day_in_words;
+use crate::timing::written::parse_day;
 use crate::timing::zone::Tz;
 use chrono::{Datelike, NaiveDate, NaiveDateTime, TimeDelta, Timelike};
 use serde::{Deserialize, Serialize};
@@ -112,7 +113,7 @@ impl WindowBody {
     }
 
     fn check_exceptions(&self, repeats: bool, errors: &mut FieldErrors) -> BTreeSet<NaiveDate> {
-        let parse = |text: &String| text.trim().parse().ok().filter(|day: &NaiveDate| YEARS.contains(&day.year()));
+        let parse = |text: &String| parse_day(text).filter(|day| YEARS.contains(&day.year()));
         let days: Option<BTreeSet<NaiveDate>> = self.except.iter().map(parse).collect();
         if self.except.len() > MAX_EXCEPTIONS {
             errors.add("except", t!(schedules.too_many_exceptions, most = MAX_EXCEPTIONS));

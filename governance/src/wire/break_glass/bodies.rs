@@ -75,6 +75,6 @@ pub struct FollowUpBody {
     pub owner: String,
     /// The due date, such as `2026-12-24`.
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = Date))]
-    #[serde(deserialize_with = "crate::timing::time::deserialize_day")]
+    #[serde(deserialize_with = "crate::timing::written::deserialize_day")]
     pub due: NaiveDate,
 }

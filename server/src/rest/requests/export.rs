@@ -53,8 +53,10 @@ struct RequestExportQuery {
     /// A policy's id or name.
     policy: Option<String>,
     /// Only requests that were opened at or after this time.
+    #[serde(default, deserialize_with = "governance::timing::written::deserialize_optional_time")]
     from: Option<DateTime<Utc>>,
     /// Only requests that were opened before this time.
+    #[serde(default, deserialize_with = "governance::timing::written::deserialize_optional_time")]
     until: Option<DateTime<Utc>>,
     /// With `ran`, only requests that ran, and `from` and `until` apply to the start of the run. Defaults to `opened`.
     #[param(pattern = "^(opened|ran)$")]

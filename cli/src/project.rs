@@ -1,9 +1,9 @@
 //! `countersign project import FILE`: creates the projects of a list.
 
 use crate::client::{CliFailure, Client, ServerArgs};
+use crate::input::{MAX_IMPORT_BYTES, read_text};
 use crate::output::{BOLD, GREEN, OutputFormat, YELLOW, sanitize, write_json};
-use crate::policy::read_bytes;
-use crate::{Streams, encoding, exit, value_or_status};
+use crate::{Streams, exit, value_or_status};
 use governance::wire::project_lists::{ProjectImport, ProjectListBody};
 use std::io::{self, Write};
 
@@ -36,10 +36,13 @@ struct ImportArgs {
 }
 
 pub fn run(Args { command: Command::Import(args) }: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let result = match read_bytes(&args.file) {
-        Ok(bytes) => {
-            let body = ProjectListBody { list: decode(&bytes, streams.err)?, dry_run: args.dry_run };
+    let result = match read_text(&args.file, MAX_IMPORT_BYTES) {
+        Ok(list) => {
+            let body = ProjectListBody { list, dry_run: args.dry_run };
             Client::new(&args.server).and_then(|client| client.post::<ProjectImport>("/project-imports", &body))
+        }
+        Err(error) if error.kind() == io::ErrorKind::InvalidData => {
+            Err(CliFailure::InvalidInput(t!(projects.not_unicode, file = args.file)))
         }
         Err(error) => Err(CliFailure::InvalidInput(format!("{}: {error}", args.file))),
     };
@@ -52,15 +55,6 @@ pub fn run(Args { command: Command::Import(args) }: &Args, streams: &mut Streams
         OutputFormat::Human => print_import(&import, args.dry_run, streams.out)?,
     }
     Ok(exit::SUCCESS)
-}
-
-/// Excel's plain "CSV" has the system's code page, and doesn't say which. The Western one is the most common.
-fn decode(bytes: &[u8], err: &mut dyn Write) -> io::Result<String> {
-    if let Some((text, _)) = encoding::decode(bytes) {
-        return Ok(text);
-    }
-    writeln!(err, "{}", t!(projects.not_unicode))?;
-    Ok(encoding_rs::WINDOWS_1252.decode_without_bom_handling(bytes).0.into_owned())
 }
 
 fn print_import(import: &ProjectImport, is_dry_run: bool, out: &mut dyn Write) -> io::Result<()> {

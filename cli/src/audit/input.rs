@@ -1,6 +1,7 @@
 //! Reads the files that `audit verify` and `audit report` take: an export, public keys and witnesses.
 
 use super::{lines, witness};
+use crate::input::{MAX_IMPORT_BYTES, display_name, read_text};
 use crate::output::{BOLD, RED};
 use crate::{Streams, exit};
 use governance::audit::{Checkpoint, PublicKey, TrustedKeys, UnreadableExport};
@@ -14,8 +15,7 @@ pub struct FileError {
 
 impl FileError {
     pub fn new(file: &str, reason: impl ToString) -> Self {
-        let file = if file == "-" { t!(common.standard_input) } else { file };
-        Self { file: file.to_owned(), reason: reason.to_string() }
+        Self { file: display_name(file).to_owned(), reason: reason.to_string() }
     }
 
     pub fn for_export(file: &str, why: UnreadableExport) -> Self {
@@ -36,7 +36,7 @@ impl FileError {
 
 pub fn read_keys(files: &[String]) -> Result<TrustedKeys, FileError> {
     let read = |file: &String| {
-        let pem = std::fs::read_to_string(file).map_err(|error| FileError::new(file, error))?;
+        let pem = read_text(file, MAX_IMPORT_BYTES).map_err(|error| FileError::new(file, error))?;
         pem.parse::<PublicKey>().map_err(|error| FileError::new(file, error))
     };
     files.iter().map(read).collect()

@@ -4,6 +4,7 @@ use super::human::print_session;
 use super::targets::TargetArgs;
 use super::tokens;
 use crate::client::{CliFailure, Client, ConnectionArgs};
+use crate::duration::parse_duration;
 use crate::login::with_step_up;
 use crate::output::{BOLD, OutputFormat, YELLOW, write_json};
 use crate::request_args::{ActionParser, random_idempotency_key};
@@ -28,7 +29,7 @@ pub struct Args {
     #[command(flatten)]
     targets: TargetArgs,
     #[arg(help = t!(help.break_glass_start_for))]
-    #[arg(long = "for", value_parser = humantime::parse_duration, value_name = "TIME")]
+    #[arg(long = "for", value_parser = parse_duration, value_name = "TIME")]
     time: Duration,
     #[arg(help = t!(help.break_glass_start_for_token))]
     #[arg(long = "for-token", value_name = "TOKEN")]

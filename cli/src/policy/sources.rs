@@ -1,7 +1,7 @@
 //! Merges policy files for the server, and maps the server's field errors back to files and lines.
 
-use super::{display_name, read_text};
 use crate::client::CliFailure;
+use crate::input::{MAX_POLICY_FILE_BYTES, display_name, read_text};
 use crate::output::{BOLD, RED, YELLOW};
 use crate::{Streams, exit, value_or_status};
 use anstyle::Style;
@@ -32,8 +32,8 @@ impl PolicySources {
         let mut sources = Self { files: Vec::new(), merged: PolicyFile::default() };
         let mut readable = true;
         for file in files {
-            let name = display_name(file);
-            let text = match read_text(file) {
+            let name = display_name(file).to_owned();
+            let text = match read_text(file, MAX_POLICY_FILE_BYTES) {
                 Ok(text) => text,
                 Err(error) => {
                     readable = false;

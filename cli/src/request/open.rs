@@ -2,6 +2,7 @@
 
 use super::print_request;
 use crate::client::{CliFailure, Client, Retrier, ServerArgs};
+use crate::duration::parse_duration;
 use crate::output::{OutputFormat, write_json};
 use crate::request_args::RequestArgs;
 use crate::{Streams, exit, value_or_status};
@@ -14,7 +15,7 @@ use std::time::Duration;
 #[command(after_help = t!(help.request_open_notes))]
 pub struct Args {
     #[arg(help = t!(help.patience))]
-    #[arg(long, value_parser = humantime::parse_duration, default_value = "1m", value_name = "TIME")]
+    #[arg(long, value_parser = parse_duration, default_value = "1m", value_name = "TIME")]
     patience: Duration,
     #[arg(help = t!(help.output))]
     #[arg(long, short, value_enum, default_value_t, value_name = "FORMAT")]

@@ -2,6 +2,7 @@
 
 use super::{RequestSelector, exit_status_for, poll, resolve_request_id};
 use crate::client::{CliFailure, Client, Retrier, ServerArgs};
+use crate::duration::parse_duration;
 use crate::output::{OutputFormat, write_json};
 use crate::progress::{
     ProgressChange, ProgressWriter, changes_between, describe_execution, describe_outcome, describe_state,
@@ -24,10 +25,10 @@ pub struct Args {
     #[arg(long)]
     executed: bool,
     #[arg(help = t!(help.request_wait_timeout))]
-    #[arg(long, value_parser = humantime::parse_duration, value_name = "TIME")]
+    #[arg(long, value_parser = parse_duration, value_name = "TIME")]
     timeout: Option<Duration>,
     #[arg(help = t!(help.patience))]
-    #[arg(long, value_parser = humantime::parse_duration, default_value = "5m", value_name = "TIME")]
+    #[arg(long, value_parser = parse_duration, default_value = "5m", value_name = "TIME")]
     patience: Duration,
     #[arg(help = t!(help.request_wait_output))]
     #[arg(long, short, value_enum, default_value_t, value_name = "FORMAT")]

@@ -9,6 +9,7 @@ pub use payload::PayloadInput;
 
 use crate::ci::{self, CiJob};
 use crate::client::{CliFailure, Client, present_params};
+use crate::duration::parse_duration;
 use clap::builder::{OsStringValueParser, PossibleValue, TypedValueParser};
 use governance::payloads::payload::BoundInputs;
 use governance::timing::options::NEXT_WINDOW;
@@ -26,7 +27,7 @@ pub struct RequestArgs {
     #[arg(long, value_name = "ACTION", value_parser = ActionParser, hide_possible_values = true)]
     action: Action,
     #[arg(help = t!(help.new_request_access))]
-    #[arg(long, value_parser = humantime::parse_duration, value_name = "TIME", conflicts_with = "payload")]
+    #[arg(long, value_parser = parse_duration, value_name = "TIME", conflicts_with = "payload")]
     pub(crate) access: Option<Duration>,
     #[arg(help = t!(help.new_request_allow))]
     #[arg(long, value_name = "ACTIONS", value_parser = ActionParser, value_delimiter = ',', requires = "access", hide_possible_values = true)]

@@ -4,13 +4,13 @@
 //! UTF-16 is sent as UTF-8, so the file must also keep its encoding.
 
 use crate::client::CliFailure;
-use crate::encoding::{Encoding, decode};
+use crate::input::{self, decode, display_name, is_standard_input};
+use encoding_rs::Encoding;
 use governance::Action;
 use governance::payloads::payload::{Digest, ExactJson, JsonError, digest};
 use governance::request::{ACCESS_MEDIA_TYPE, Access};
-use governance::wire::requests::PayloadBody;
+use governance::wire::requests::{MAX_PAYLOAD_BYTES, PayloadBody};
 use reader::is_empty_payload;
-use std::io::Read;
 use std::time::Duration;
 
 const JSON_MEDIA_TYPE: &str = "application/json";
@@ -37,7 +37,7 @@ pub struct PayloadInput {
     pub body: Option<PayloadBody>,
     file: Option<String>,
     media_type: String,
-    encoding: Encoding,
+    encoding: Option<&'static Encoding>,
     /// The bytes that were read from a pipe or stdin. `None` for a regular file.
     piped: Option<Vec<u8>>,
 }
@@ -70,7 +70,7 @@ impl PayloadInput {
             body: Some(body),
             file: Some(file.to_owned()),
             media_type,
-            encoding,
+            encoding: Some(encoding),
             piped: is_stream.then_some(bytes),
         })
     }
@@ -151,30 +151,16 @@ fn guess_media_type(file: &str) -> &'static str {
         .map_or("text/plain", |(_, media_type)| media_type)
 }
 
-fn is_standard_input(file: &str) -> bool {
-    matches!(file, "-" | "/dev/stdin" | "/dev/fd/0")
-}
-
-fn display_name(file: &str) -> &str {
-    if file == "-" { t!(common.standard_input) } else { file }
-}
-
 fn file_error(file: &str, reason: &str) -> CliFailure {
     CliFailure::InvalidInput(format!("{}: {reason}", display_name(file)))
 }
 
-fn decode_text(file: &str, bytes: &[u8]) -> Result<(String, Encoding), CliFailure> {
+fn decode_text(file: &str, bytes: &[u8]) -> Result<(String, &'static Encoding), CliFailure> {
     decode(bytes).ok_or_else(|| file_error(file, t!(requests.payload_not_utf8)))
 }
 
 fn read_bytes(file: &str) -> Result<Vec<u8>, CliFailure> {
-    let mut bytes = Vec::new();
-    let read = if is_standard_input(file) {
-        std::io::stdin().lock().read_to_end(&mut bytes)
-    } else {
-        std::fs::File::open(file).and_then(|mut file| file.read_to_end(&mut bytes))
-    };
-    read.map(|_| bytes).map_err(|error| file_error(file, &error.to_string()))
+    input::read_bytes(file, MAX_PAYLOAD_BYTES).map_err(|error| file_error(file, &error.to_string()))
 }
 
 fn parse_json(file: &str, text: &str) -> Result<ExactJson, CliFailure> {

@@ -21,6 +21,7 @@ mod wait;
 
 use crate::ci::CiJob;
 use crate::client::{CliFailure, Client, Flags, Retrier, ServerArgs};
+use crate::duration::parse_duration;
 use crate::output::{OutputFormat, YELLOW, sanitize, write_json};
 use crate::progress::ProgressWriter;
 use crate::request_args::{RequestArgs, RequestInputs};
@@ -59,7 +60,7 @@ pub struct Args {
     #[arg(long, requires = "argocd", conflicts_with_all = ["payload", "access", "credential"])]
     live: bool,
     #[arg(help = t!(help.run_wait_healthy))]
-    #[arg(long, value_parser = humantime::parse_duration, value_name = "TIME")]
+    #[arg(long, value_parser = parse_duration, value_name = "TIME")]
     #[arg(requires = "argocd", conflicts_with_all = ["payload", "before", "media_type", "access", "credential"])]
     wait_healthy: Option<Duration>,
     #[arg(help = t!(help.run_credential))]
@@ -75,10 +76,10 @@ pub struct Args {
     #[arg(long, requires = "key")]
     ask_again: bool,
     #[arg(help = t!(help.run_timeout))]
-    #[arg(long, value_parser = humantime::parse_duration, value_name = "TIME")]
+    #[arg(long, value_parser = parse_duration, value_name = "TIME")]
     timeout: Option<Duration>,
     #[arg(help = t!(help.patience))]
-    #[arg(long, value_parser = humantime::parse_duration, default_value = "5m", value_name = "TIME")]
+    #[arg(long, value_parser = parse_duration, default_value = "5m", value_name = "TIME")]
     patience: Duration,
     #[arg(help = t!(help.run_allow_older))]
     #[arg(long)]

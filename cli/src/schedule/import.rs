@@ -1,7 +1,7 @@
 //! `countersign schedule import FILE`: prints a calendar file as a policy file with one schedule.
 
 use crate::client::{CliFailure, Client, ServerArgs};
-use crate::policy::read_text;
+use crate::input::{MAX_IMPORT_BYTES, read_text};
 use crate::{Streams, exit, value_or_status};
 use governance::authoring::policy_file::{PolicyFile, ScheduleEntry};
 use governance::wire::schedules::{CalendarFileBody, ImportedWindows};
@@ -37,8 +37,8 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
 }
 
 fn read_windows(args: &Args) -> Result<ImportedWindows, CliFailure> {
-    let calendar =
-        read_text(&args.file).map_err(|error| CliFailure::InvalidInput(format!("{}: {error}", args.file)))?;
+    let calendar = read_text(&args.file, MAX_IMPORT_BYTES)
+        .map_err(|error| CliFailure::InvalidInput(format!("{}: {error}", args.file)))?;
     Client::new(&args.server)?
         .post("/schedules/import", &CalendarFileBody { calendar, timezone: args.timezone.clone() })
 }

@@ -5,6 +5,7 @@ mod human;
 mod results;
 
 use crate::Streams;
+use crate::input::{MAX_POLICY_FILE_BYTES, read_text};
 use crate::output::{OutputFormat, write_json};
 use results::{FileResult, PolicyTestResults};
 use std::io;
@@ -23,7 +24,7 @@ pub struct Args {
 
 /// Runs every case in every file, prints the results and returns the exit status.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let texts = Vec::from_iter(args.files.iter().map(|file| super::read_text(file)));
+    let texts = Vec::from_iter(args.files.iter().map(|file| read_text(file, MAX_POLICY_FILE_BYTES)));
     let readable = Vec::from_iter(texts.iter().flatten().map(String::as_str));
     let mut outcomes = governance::authoring::cases::run_files(&readable).into_iter();
     let files = args.files.iter().zip(&texts).filter_map(|(file, text)| match text {

@@ -39,7 +39,13 @@ impl FileResult {
         };
         let result = |report: CaseReport| CaseResult { passed: report.passed(), report };
         let cases = report.cases.into_iter().map(result).collect();
-        Self { file: super::super::display_name(file), error: None, problems, warnings: report.warnings, cases }
+        Self {
+            file: crate::input::display_name(file).to_owned(),
+            error: None,
+            problems,
+            warnings: report.warnings,
+            cases,
+        }
     }
 
     /// Creates the result for a file that couldn't be opened.

@@ -80,6 +80,10 @@ pub(super) fn read(text: &str) -> Result<ProjectList, String> {
     if text.len() > MAX_BYTES {
         return Err(t!(project_lists.too_large).to_owned());
     }
+    // A browser puts this character in place of each byte that isn't UTF-8.
+    if text.contains(char::REPLACEMENT_CHARACTER) {
+        return Err(t!(project_lists.not_unicode).to_owned());
+    }
     let text = strip_colours(text)
         .replace("\r\n", "\n")
         .replace('\r', "\n")

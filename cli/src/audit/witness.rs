@@ -30,6 +30,9 @@ fn checkpoints_from_export(header: &Header, lines: &mut LineReader) -> Result<Ve
     let mut number = 1;
     while let Some(line) = lines.next().map_err(|error| error.to_string())? {
         number += 1;
+        if line.trim_ascii().is_empty() {
+            continue;
+        }
         match Line::read(line) {
             Ok(Line::Checkpoint(checkpoint)) => checkpoints.push(checkpoint),
             Ok(Line::Event(..) | Line::Omitted(_)) => {}

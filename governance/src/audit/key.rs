@@ -75,7 +75,8 @@ pub struct BadKey;
 impl FromStr for PublicKey {
     type Err = BadKey;
     fn from_str(pem: &str) -> Result<Self, BadKey> {
-        let body = pem.trim().strip_prefix(PEM_HEADER).and_then(|rest| rest.strip_suffix(PEM_FOOTER)).ok_or(BadKey)?;
+        let pem = pem.trim_start_matches('\u{feff}').trim();
+        let body = pem.strip_prefix(PEM_HEADER).and_then(|rest| rest.strip_suffix(PEM_FOOTER)).ok_or(BadKey)?;
         let body: String = body.split_whitespace().collect();
         let der = STANDARD.decode(body).map_err(|_| BadKey)?;
         let key = der.strip_prefix(&SPKI_PREFIX).and_then(|key| key.try_into().ok()).ok_or(BadKey)?;

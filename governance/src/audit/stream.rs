@@ -34,6 +34,8 @@ pub struct ExportStream {
     keys: Option<TrustedKeys>,
     witnesses: Vec<Checkpoint>,
     line: Vec<u8>,
+    /// Blank lines are a fault only if another line follows them.
+    follows_blank_line: bool,
     /// Set once the header is read.
     progress: Option<(Header, Result<Verifier, Fault>)>,
 }
@@ -42,7 +44,7 @@ impl ExportStream {
     /// Without `keys`, trusts the export's own key, which proves only that the file is consistent. `witnesses` are
     /// checkpoints that were saved elsewhere.
     pub const fn new(keys: Option<TrustedKeys>, witnesses: Vec<Checkpoint>) -> Self {
-        Self { keys, witnesses, line: Vec::new(), progress: None }
+        Self { keys, witnesses, line: Vec::new(), follows_blank_line: false, progress: None }
     }
 
     /// Verifies the next bytes of the file. Ignores them after a fault.
@@ -86,10 +88,10 @@ impl ExportStream {
 
     fn read_line(&mut self, observe: Observer) -> Result<(), UnreadableExport> {
         match &mut self.progress {
+            Some(_) if self.line.trim_ascii().is_empty() => self.follows_blank_line = true,
             Some((_, result)) => {
-                if let Some(fault) =
-                    result.as_mut().ok().and_then(|verifier| verifier.read_with(&self.line, observe).err())
-                {
+                let line = if self.follows_blank_line { &[][..] } else { &self.line };
+                if let Some(fault) = result.as_mut().ok().and_then(|verifier| verifier.read_with(line, observe).err()) {
                     *result = Err(fault);
                 }
             }

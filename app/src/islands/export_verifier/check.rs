@@ -23,9 +23,9 @@ impl UnusableFile {
 
 /// Returns whether a dropped file is meant as a key.
 pub(super) async fn is_key(file: &File) -> bool {
-    read(file, 0.0, MAX_KEY_BYTES)
-        .await
-        .is_ok_and(|start| String::from_utf8_lossy(&start).trim_start().starts_with("-----BEGIN"))
+    read(file, 0.0, MAX_KEY_BYTES).await.is_ok_and(|start| {
+        String::from_utf8_lossy(&start).trim_start_matches('\u{feff}').trim_start().starts_with("-----BEGIN")
+    })
 }
 
 /// Verifies `export`. Reports the share that is done to `on_progress`, and returns `None` once that returns false.

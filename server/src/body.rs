@@ -75,10 +75,18 @@ async fn read(body: Body, max_bytes: usize, kind: BodyKind) -> Result<Bytes, Bod
     let announced = body.size_hint().upper().map(|size| usize::try_from(size).unwrap_or(usize::MAX));
     let is_too_large = announced.is_some_and(|size| size > max_bytes);
     let mut buffer = if is_too_large { Err(BodyReadError::TooLarge) } else { Ok(Vec::new()) };
-    let (mut chunks, mut deadline) = (body.into_data_stream(), None);
+    let max_time = if matches!(kind, BodyKind::Review) { MAX_REVIEW_UPLOAD_TIME } else { MAX_UPLOAD_TIME };
+    let mut chunks = body.into_data_stream();
+    let mut deadline = None;
     loop {
+        if buffer.is_err() {
+            deadline.get_or_insert_with(|| Instant::now() + max_time);
+        }
         let chunk = match deadline.map(|at: Instant| at.min(Instant::now() + MAX_UPLOAD_PAUSE)) {
-            Some(at) => timeout_at(at, chunks.next()).await.map_err(|_| BodyReadError::Interrupted)?,
+            Some(at) => match timeout_at(at, chunks.next()).await {
+                Ok(chunk) => chunk,
+                Err(_) => return Err(buffer.err().unwrap_or(BodyReadError::Interrupted)),
+            },
             None => chunks.next().await,
         };
         let Some(chunk) = chunk.transpose().map_err(|_| BodyReadError::Interrupted)? else { break };
@@ -92,7 +100,6 @@ async fn read(body: Body, max_bytes: usize, kind: BodyKind) -> Result<Bytes, Bod
                 Some(()) => bytes.reserve_exact(size.saturating_sub(bytes.len())),
                 None => buffer = Err(BodyReadError::Busy),
             }
-            let max_time = if matches!(kind, BodyKind::Review) { MAX_REVIEW_UPLOAD_TIME } else { MAX_UPLOAD_TIME };
             deadline = Some(Instant::now() + max_time);
         }
     }
@@ -124,6 +131,12 @@ mod tests {
     use std::io;
     use std::sync::Arc;
     use std::sync::atomic::{AtomicUsize, Ordering};
+
+    #[tokio::test]
+    async fn oversized_body_that_stalls_is_still_refused() {
+        let chunks = stream::iter([Ok::<_, io::Error>(vec![0; MAX_REVIEW_BYTES + 1])]).chain(stream::pending());
+        assert_eq!(read_review(Body::from_stream(chunks)).await, Err(BodyReadError::TooLarge));
+    }
 
     #[tokio::test]
     async fn oversized_body_is_drained() {

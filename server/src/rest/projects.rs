@@ -1,5 +1,6 @@
 //! REST endpoints for projects, under `/projects`.
 
+use axum::Extension;
 use axum::extract::State;
 use axum::response::Response;
 use governance::wire::Page;
@@ -10,17 +11,20 @@ use service::System;
 use service::directory::projects;
 use service::directory::slugs;
 use service::requests::gated::delete_project;
-use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::router::{OpenApiRouter, UtoipaMethodRouterExt};
 use utoipa_axum::routes;
 
 use super::common::{Paging, created, outcome_response};
-use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Query};
+use super::extract::{Authenticated, BodyLimit, Id, IdempotencyHeader, IdempotencyKey, Json, Query};
 use super::problem::Problem;
 use super::reason::ReasonQuery;
 use crate::state::AppState;
 
 pub(super) fn routes() -> OpenApiRouter<AppState> {
-    OpenApiRouter::default().routes(routes!(list, create)).routes(routes!(show, update, delete)).routes(routes!(import))
+    OpenApiRouter::default()
+        .routes(routes!(list, create))
+        .routes(routes!(show, update, delete))
+        .routes(routes!(import).layer(Extension(BodyLimit::FILE)))
 }
 
 /// List projects

@@ -1,5 +1,6 @@
 //! REST endpoints for schedules (`/schedules`) and calendars (`/calendar`).
 
+use axum::Extension;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
@@ -16,11 +17,11 @@ use governance::wire::schedules::{
 use serde::Deserialize;
 use service::{System, schedules};
 use utoipa::IntoParams;
-use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::router::{OpenApiRouter, UtoipaMethodRouterExt};
 use utoipa_axum::routes;
 
 use super::common::{Paging, created, outcome_response, parse_pagination};
-use super::extract::{Authenticated, Id, Json, Query};
+use super::extract::{Authenticated, BodyLimit, Id, Json, Query};
 use super::problem::Problem;
 use super::reason::ReasonQuery;
 use crate::state::AppState;
@@ -30,7 +31,7 @@ const DEFAULT_WEEKS: u32 = 6;
 pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::default()
         .routes(routes!(list, create))
-        .routes(routes!(import))
+        .routes(routes!(import).layer(Extension(BodyLimit::FILE)))
         .routes(routes!(replay))
         .routes(routes!(show, save, archive))
         .routes(routes!(versions))

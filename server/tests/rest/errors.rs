@@ -170,7 +170,7 @@ async fn malformed_http_requests_get_problem_responses() {
       "more than one value: 400 /api/docs#problem-malformed-json | the body isn't valid JSON: trailing characters at line 1 column 4",
       "no content type: 415 /api/docs#problem-unsupported-media-type | send the body as application/json",
       "a form: 415 /api/docs#problem-unsupported-media-type | send the body as application/json",
-      "too large: 413 /api/docs#problem-body-too-large | the body is larger than this operation allows",
+      "too large: 413 /api/docs#problem-body-too-large | the body is larger than this operation's limit of 1 MiB",
       "unknown address: 404 /api/docs#problem-no-such-route | no endpoint matches this URL",
       "unknown address beside: 404 /api/docs#problem-no-such-route | no endpoint matches this URL",
       "wrong method: 405 /api/docs#problem-method-not-allowed | this address doesn't support PUT",

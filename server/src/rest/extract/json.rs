@@ -19,6 +19,8 @@ pub struct BodyLimit(pub usize);
 impl BodyLimit {
     /// The limit for bodies that contain log output, which is truncated during parsing.
     pub const LOG: Self = Self(16 * 1024 * 1024);
+    /// The limit for bodies that contain a file of up to 1 MiB, whose size JSON can triple.
+    pub const FILE: Self = Self(4 * 1024 * 1024);
 }
 
 /// The limit for endpoints that don't accept a payload.
@@ -82,7 +84,7 @@ impl<S: Send + Sync, T: DeserializeOwned> FromRequest<S> for JsonWithLog<T> {
 async fn read_body(request: Request) -> Result<Bytes, Problem> {
     let BodyLimit(max_bytes) = request.extensions().get::<BodyLimit>().copied().unwrap_or_default();
     read_with_limit(request.into_body(), max_bytes).await.map_err(|error| match error {
-        BodyReadError::TooLarge => Problem::new(&kinds::TOO_LARGE, t!(problems.body_too_large)),
+        BodyReadError::TooLarge => Problem::new(&kinds::TOO_LARGE, t!(problems.body_too_large, max = max_bytes >> 20)),
         BodyReadError::Interrupted => Problem::new(&kinds::MALFORMED, t!(problems.body_incomplete)),
         BodyReadError::Busy => service::Error::Busy.into(),
     })

@@ -67,14 +67,15 @@ pub fn join_names(names: &[String]) -> String {
 }
 
 /// Makes untrusted text safe to print on one line. Replaces control characters and bidirectional marks, which a
-/// terminal would act on.
+/// terminal would act on, and breaks up the commands that CI runners find anywhere in a line.
 pub fn sanitize(text: &str) -> String {
     let replace_unsafe = |c: char| match c {
         '\n' | '\t' => ' ',
         c if c.is_control() || is_bidi_mark(c) => char::REPLACEMENT_CHARACTER,
         c => c,
     };
-    text.trim().chars().map(replace_unsafe).collect()
+    let line: String = text.trim().chars().map(replace_unsafe).collect();
+    line.replace("##[", "## [").replace("##vso[", "## vso[")
 }
 
 /// Writes control characters and invisible ones as `<U+001B>`, so that a reader sees them and a terminal ignores them.
@@ -84,7 +85,9 @@ pub fn reveal_controls(text: &str) -> String {
     let deceptive = BTreeSet::from_iter(find_deceptive(&text));
     let mut shown = String::with_capacity(text.len());
     for (at, c) in text.char_indices() {
-        if (c.is_control() && !matches!(c, '\n' | '\t')) || is_bidi_mark(c) || deceptive.contains(&at) {
+        let is_control = c.is_control() && !matches!(c, '\n' | '\t');
+        let starts_runner_command = text[at..].starts_with("##[") || text[at..].starts_with("##vso[");
+        if is_control || starts_runner_command || is_bidi_mark(c) || deceptive.contains(&at) {
             shown += &format!("<U+{:04X}>", u32::from(c));
         } else {
             shown.push(c);
@@ -158,6 +161,13 @@ mod tests {
     #[test]
     fn sanitize_replaces_control_and_bidi_characters() {
         assert_eq!(sanitize(" fine\nby\tme \u{1b}[2J\u{202e}x "), "fine by me \u{fffd}[2J\u{fffd}x");
+    }
+
+    #[test]
+    fn commands_of_runners_are_broken_up_anywhere_in_a_line() {
+        let text = "see ##[error]x ###vso[task.complete]";
+        assert_eq!(sanitize(text), "see ## [error]x ### vso[task.complete]");
+        assert_eq!(reveal_controls(text), "see <U+0023>#[error]x #<U+0023>#vso[task.complete]");
     }
 
     #[test]

@@ -9,8 +9,9 @@ pub(crate) use trust::{Trust, Verifier};
 
 use governance::CodeHost;
 use governance::delivery::pipelines::TrustedPipeline;
+use governance::wire::directory::EnvironmentView;
 
-use crate::components::settings::shell_quote;
+use crate::components::settings::target_flags;
 use crate::manual::FILES;
 
 /// The change that a recipe's job makes.
@@ -32,9 +33,9 @@ impl Recipe {
         kind: RecipeKind,
         pipeline: &TrustedPipeline,
         server_url: &str,
-        project: &str,
-        environment: &str,
+        target: Option<&EnvironmentView>,
     ) -> Self {
+        let (project, environment) = target.map_or(("api", "production"), |one| (&one.project.name, &one.name));
         let (source, path) = match (kind, pipeline.host) {
             (RecipeKind::Release, CodeHost::GitHub) => {
                 ("docs/integrations/github-actions.yml", ".github/workflows/deploy.yml")
@@ -56,8 +57,7 @@ impl Recipe {
         if is_local(server_url) {
             text = text.replace(" --proto =https", "");
         }
-        let target = format!("--project {} --environment {}", shell_quote(project), shell_quote(environment));
-        text = text.replace("--project api --environment production", &target);
+        text = text.replace(&target_flags(None), &target_flags(target));
         // An Application and its folder are usually named like the project.
         text = text.replace("APP: api", &format!("APP: {}", quoted(project)));
         text = text.replace("[\"api/**", &format!("[\"{project}/**"));
@@ -114,6 +114,28 @@ fn quoted(text: &str) -> String {
 mod tests {
     use super::*;
 
+    fn environment(name: &str) -> EnvironmentView {
+        EnvironmentView {
+            id: uuid::Uuid::max(),
+            project: governance::wire::Ref::new(uuid::Uuid::nil(), "shop"),
+            name: name.to_owned(),
+            cluster: None,
+            freeze: None,
+            aliases: Vec::new(),
+            labels: Default::default(),
+            inherited_labels: Default::default(),
+            counts_as: None,
+        }
+    }
+
+    #[test]
+    fn name_that_would_not_stay_text_gives_way_to_the_id() {
+        for name in ["${{ github.sha }}", "-old"] {
+            let flags = target_flags(Some(&environment(name)));
+            assert_eq!(flags, format!("--project shop --environment {}", uuid::Uuid::max()));
+        }
+    }
+
     #[test]
     fn recipe_has_the_trusted_names_in_few_lines() {
         for (host, branch, trigger) in [
@@ -131,7 +153,8 @@ mod tests {
                 allow_outside_events: None,
             };
             for kind in [RecipeKind::Release, RecipeKind::Terraform, RecipeKind::ArgoCd] {
-                let text = Recipe::new(kind, &pipeline, "https://approve.acme.test", "shop", "prod eu").text;
+                let text =
+                    Recipe::new(kind, &pipeline, "https://approve.acme.test", Some(&environment("prod eu"))).text;
                 let lines = Vec::from_iter(
                     text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#')),
                 );

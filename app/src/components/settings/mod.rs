@@ -59,6 +59,6 @@ pub use same_names::DuplicateNamesNotice;
 pub use section::SettingsSection;
 pub use seen_tokens::SeenTokens;
 pub use service_account::ServiceAccountFields;
-pub(crate) use token::shell_quote;
 pub use token::{ROTATE_LABELS, TokenRow, example_run_command, format_scopes, lifetime_choices};
+pub(crate) use token::{shell_quote, target_flags};
 pub use unconfirmed::UnconfirmedCard;

@@ -160,15 +160,22 @@ pub fn example_run_command(
     example_environment: Option<&EnvironmentView>,
     started_by: Option<&str>,
 ) -> String {
-    let (project, environment) =
-        example_environment.map_or(("api", "production"), |environment| (&environment.project.name, &environment.name));
+    let target = target_flags(example_environment);
     let started_by = started_by.map(|email| format!("--triggered-by {} ", shell_quote(email))).unwrap_or_default();
     format!(
         "export COUNTERSIGN_URL={address}\nexport COUNTERSIGN_TOKEN={secret}\ncountersign run --action release.deploy \
-         --project {} --environment {} \\\n  {started_by}--reason 'Try the token' -- echo done",
-        shell_quote(project),
-        shell_quote(environment),
+         {target} \\\n  {started_by}--reason 'Try the token' -- echo done"
     )
+}
+
+/// Returns the flags that name an environment, or an example. They have its ID if the command would read its name as a
+/// flag, or if a pipeline could expand it before the shell's quotes count, as with `${{ github.sha }}`.
+pub(crate) fn target_flags(environment: Option<&EnvironmentView>) -> String {
+    let Some(EnvironmentView { id, project, name, .. }) = environment else {
+        return "--project api --environment production".to_owned();
+    };
+    let environment = if name.starts_with('-') || name.contains('$') { id.to_string() } else { shell_quote(name) };
+    format!("--project {} --environment {environment}", shell_quote(&project.name))
 }
 
 /// Quotes a word for the shell, if necessary.

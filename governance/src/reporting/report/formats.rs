@@ -169,8 +169,19 @@ fn csv_cell(value: &Value) -> String {
 }
 
 /// Prefixes an apostrophe if a spreadsheet would treat the cell as a formula (OWASP, "CSV Injection").
+///
+/// A spreadsheet that splits at semicolons ignores our quotes, so a cell can also start after a semicolon or a line
+/// break. A formula there gets a space: `a;=1` becomes `a; =1`.
 pub fn escape_formula(cell: String) -> String {
-    if cell.starts_with(FORMULA_PREFIXES) { format!("'{cell}") } else { cell }
+    let starts_formula = |text: &str| text.trim_start_matches('"').starts_with(FORMULA_PREFIXES);
+    let mut escaped = String::from(if cell.starts_with(FORMULA_PREFIXES) { "'" } else { "" });
+    for (index, part) in cell.split_inclusive([';', '\r', '\n']).enumerate() {
+        if index > 0 && starts_formula(part.trim_end_matches(['\r', '\n'])) {
+            escaped.push(' ');
+        }
+        escaped.push_str(part);
+    }
+    escaped
 }
 
 #[cfg(test)]
@@ -179,10 +190,18 @@ mod tests {
 
     #[test]
     fn formulas_are_escaped_and_other_cells_are_unchanged() {
-        for formula in ["=1+1", "+1", "-1", "@SUM(A1)", "\t=1", "\r=1", "\n=1", "＝1"] {
+        for formula in ["=1+1", "+1", "-1", "@SUM(A1)", "\t=1", "＝1"] {
             assert_eq!(escape_formula(formula.to_owned()), format!("'{formula}"));
         }
-        for plain in ["", "a = b", "'=1", "12", " =1"] {
+        for (cell, escaped) in [
+            ("\r=1", "'\r =1"),
+            ("\n=1", "'\n =1"),
+            ("Fix totals;=1+1", "Fix totals; =1+1"),
+            ("a;\"=1\r\n\r\n@b", "a; \"=1\r\n\r\n @b"),
+        ] {
+            assert_eq!(escape_formula(cell.to_owned()), escaped);
+        }
+        for plain in ["", "a;b\nc", "a = b", "'=1", "12", " =1"] {
             assert_eq!(escape_formula(plain.to_owned()), plain);
         }
     }

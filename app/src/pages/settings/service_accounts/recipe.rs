@@ -144,8 +144,7 @@ fn render(data: RecipePageData) -> impl IntoView {
     let missing = missing_steps(&data);
     let RecipePageData { kind, viewer, token, pipeline, server_url, environments, target, newest, has_reruns, .. } =
         data;
-    let (project, environment) = target.as_ref().map_or(("api", "production"), |one| (&one.project.name, &one.name));
-    let recipe = Recipe::new(kind, &pipeline, &server_url, project, environment);
+    let recipe = Recipe::new(kind, &pipeline, &server_url, target.as_ref());
     let Recipe { path, text } = if has_reruns { recipe.with_short_wait() } else { recipe };
     let wait = if has_reruns {
         t!(reruns.recipe_on).into_any()

@@ -2,6 +2,7 @@
 
 use governance::organization::action::{Actions, Category, Definition};
 use governance::support::letters::capital;
+use governance::support::list::join_with_or;
 use governance::{Action, Scope};
 use leptos::prelude::*;
 
@@ -48,11 +49,7 @@ pub fn describe_targets(targets: &[Scope]) -> String {
     if *targets == [Scope::Cluster] {
         return t!(own_actions.a_cluster_or_its_environment).to_owned();
     }
-    let words: Vec<&str> = targets.iter().map(|target| describe_target_kind(*target)).collect();
-    match words.as_slice() {
-        [first @ .., last] if !first.is_empty() => t!(own_actions.one_of_targets, others = first.join(", "), last),
-        words => words.concat(),
-    }
+    join_with_or(&Vec::from_iter(targets.iter().map(|target| describe_target_kind(*target))))
 }
 
 /// Lists the kinds of target for a table cell: "Environment", "Project, cluster", "Any".

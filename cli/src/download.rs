@@ -1,8 +1,9 @@
 //! Saves an export that the server streams.
 
 use crate::client::{CliFailure, Client, ServerArgs};
-use crate::output::{OutputFormat, format_thousands, write_json};
+use crate::output::{OutputFormat, write_json};
 use crate::{Streams, exit, value_or_status};
+use governance::support::numbers::format_thousands;
 use serde_json::json;
 use std::fs::File;
 use std::io::{self, Read, Write};

@@ -3,6 +3,7 @@
 use anstyle::{AnsiColor, Style};
 use clap::ValueEnum;
 use governance::support::visible::find_deceptive;
+use governance::timing::time::short_duration;
 use serde::Serialize;
 use std::collections::BTreeSet;
 use std::io::{self, Write};
@@ -30,40 +31,8 @@ pub fn write_json(out: &mut dyn Write, value: &impl Serialize) -> io::Result<()>
     writeln!(out)
 }
 
-/// Formats a number with thousands separators: "1,000,000".
-pub fn format_thousands(number: u64) -> String {
-    let digits = number.to_string();
-    let mut text = String::new();
-    for (at, digit) in digits.chars().enumerate() {
-        if at > 0 && (digits.len() - at).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
-}
-
-/// Formats a duration in its two largest units, and omits the second if it's 0: "45 s", "1 min 5 s", "6 d 23 h".
 pub fn format_duration(time: Duration) -> String {
-    let seconds = time.as_secs();
-    match (seconds / 86_400, seconds / 3600 % 24, seconds / 60 % 60, seconds % 60) {
-        (0, 0, 0, seconds) => t!(common.seconds, seconds),
-        (0, 0, minutes, 0) => t!(common.minutes, minutes),
-        (0, 0, minutes, seconds) => t!(common.minutes_seconds, minutes, seconds),
-        (0, hours, 0, _) => t!(common.hours, hours),
-        (0, hours, minutes, _) => t!(common.hours_minutes, hours, minutes),
-        (days, 0, _, _) => t!(common.days, days),
-        (days, hours, _, _) => t!(common.days_hours, days, hours),
-    }
-}
-
-/// Joins names as "Ana", "Ana and Bo" or "Ana, Bo and Cy".
-pub fn join_names(names: &[String]) -> String {
-    match names {
-        [] => String::new(),
-        [one] => one.clone(),
-        [first @ .., last] => t!(common.list, others = first.join(", "), last),
-    }
+    short_duration(time.as_secs())
 }
 
 /// Makes untrusted text safe to print on one line. Replaces control characters and bidirectional marks, which a
@@ -140,22 +109,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn thousands_are_separated_by_commas() {
-        let texts = [0, 999, 1000, 12_345, 1_000_000].map(format_thousands);
-        assert_eq!(texts, ["0", "999", "1,000", "12,345", "1,000,000"]);
-    }
-
-    #[test]
     fn duration_is_formatted_in_its_two_largest_units() {
         let texts =
             [0, 45, 60, 65, 7_205, 7_380, 86_400, 601_200].map(|seconds| format_duration(Duration::from_secs(seconds)));
         assert_eq!(texts, ["0 s", "45 s", "1 min", "1 min 5 s", "2 h", "2 h 3 min", "1 d", "6 d 23 h"]);
-    }
-
-    #[test]
-    fn names_are_joined_with_commas_and_a_final_and() {
-        let names = ["Ana", "Bo", "Cy"].map(str::to_owned);
-        assert_eq!([0, 1, 2, 3].map(|many| join_names(&names[..many])), ["", "Ana", "Ana and Bo", "Ana, Bo and Cy"]);
     }
 
     #[test]

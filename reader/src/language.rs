@@ -35,21 +35,6 @@ impl Language {
     }
 }
 
-/// Returns the offset just past the double-quoted string that starts at `start`, or the line's length if the string is
-/// unterminated.
-pub fn quoted_string_end(line: &str, start: usize) -> usize {
-    let bytes = line.as_bytes();
-    let mut at = start + 1;
-    while at < bytes.len() {
-        match bytes[at] {
-            b'\\' => at += 2,
-            b'"' => return at + 1,
-            _ => at += 1,
-        }
-    }
-    line.len()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -36,7 +36,7 @@ pub use changes::{
 };
 pub use compare::{DiffLine, Row, Rows, TextComparison, compare};
 pub use comparison::{compare_with_base, describe_base};
-pub use language::{Language, quoted_string_end};
+pub use language::Language;
 pub use pretty_json::{normalize_json_pair, pretty_print_json};
 pub use redacted::{redacted_diff, redacted_text};
 pub use word_diff::changed_ranges;

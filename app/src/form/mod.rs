@@ -53,7 +53,6 @@ pub use unsent::UnsentForm;
 
 /// Parses a numeric field, and returns `None` if it's empty. Unparsable text maps to `invalid_value`, so validation
 /// reports the field.
-#[cfg(feature = "ssr")]
 pub fn parse_number<T: std::str::FromStr>(text: &str, invalid_value: T) -> Option<T> {
     let text = text.trim();
     (!text.is_empty()).then(|| text.parse().unwrap_or(invalid_value))

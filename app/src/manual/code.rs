@@ -1,7 +1,8 @@
 //! Renders the manual's code blocks, in the colours of payloads.
 
+use governance::payloads::payload::quoted_string_end;
 use html_escape::encode_double_quoted_attribute as escape;
-use reader::{Language, quoted_string_end};
+use reader::Language;
 
 use crate::components::payload::syntax::{BlockScalarTracker, SyntaxToken, SyntaxTokenKind, tokenize};
 

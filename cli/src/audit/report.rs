@@ -1,12 +1,13 @@
 //! `countersign audit report EXPORT`: checks every approval in an export again, offline.
 
 use super::input::{self, FileError};
-use crate::output::{BOLD, DIM, GREEN, OutputFormat, RED, YELLOW, format_thousands, sanitize};
+use crate::output::{BOLD, DIM, GREEN, OutputFormat, RED, YELLOW, sanitize};
 use crate::period::PeriodArgs;
 use crate::target_filter::TargetFilter;
 use crate::{Streams, exit};
 use governance::audit::ExportStream;
 use governance::reporting::report::{Report, ReportFormat, ReportStatus, ReportStream, Section, Selection};
+use governance::support::numbers::format_thousands;
 use std::fs::{self, File};
 use std::io::{self, Write};
 

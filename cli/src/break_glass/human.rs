@@ -1,7 +1,8 @@
 //! Prints a break-glass session as text.
 
-use crate::output::{BOLD, DIM, RED, YELLOW, format_duration, join_names, sanitize};
+use crate::output::{BOLD, DIM, RED, YELLOW, format_duration, sanitize};
 use governance::Timestamp;
+use governance::support::list::join_with_and;
 use governance::wire::break_glass::{Debt, SessionState, SessionView};
 use std::io::{self, Write};
 
@@ -23,11 +24,11 @@ pub fn print_session(session: &SessionView, now: Option<Timestamp>, out: &mut dy
     writeln!(
         out,
         "  {}",
-        t!(break_glass.covers, actions = join_names(&actions), scope = sanitize(&session.scope_description))
+        t!(break_glass.covers, actions = join_with_and(&actions), scope = sanitize(&session.scope_description))
     )?;
     if !session.tokens.is_empty() {
         let tokens: Vec<String> = session.tokens.iter().map(|token| sanitize(&token.name)).collect();
-        writeln!(out, "  {DIM}{}{DIM:#}", t!(break_glass.tokens, tokens = join_names(&tokens)))?;
+        writeln!(out, "  {DIM}{}{DIM:#}", t!(break_glass.tokens, tokens = join_with_and(&tokens)))?;
     }
     let course = match &session.recorded_later {
         Some(stated) => t!(break_glass.stated, from = stated.from, until = stated.until),

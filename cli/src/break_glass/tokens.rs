@@ -2,7 +2,8 @@
 
 use super::current_member::current_member_id;
 use crate::client::{CliFailure, Client};
-use crate::output::{join_names, sanitize};
+use crate::output::sanitize;
+use governance::support::list::join_with_and;
 use governance::wire::directory::TokenView;
 use uuid::Uuid;
 
@@ -35,7 +36,7 @@ fn resolve_name(own_tokens: &[TokenView], named: &str) -> Result<Uuid, CliFailur
 fn format_tokens<'a>(tokens: impl Iterator<Item = &'a TokenView>) -> String {
     let tokens: Vec<String> =
         tokens.map(|token| format!("{} ({})", sanitize(&token.name), sanitize(&token.prefix))).collect();
-    join_names(&tokens)
+    join_with_and(&tokens)
 }
 
 /// Fetches the current member's tokens that aren't revoked or expired.

@@ -1,11 +1,12 @@
 //! Short descriptions of a request's state, for progress output.
 
-use crate::output::{RED, YELLOW, format_detail, format_duration, join_names, sanitize};
+use crate::output::{RED, YELLOW, format_detail, format_duration, sanitize};
 use governance::delivery::execution::ExecutionState;
 use governance::delivery::pipelines::CommitRange;
 use governance::gate::Gate;
 use governance::payloads::comparison::Comparison;
 use governance::request::Verdict;
+use governance::support::list::join_with_and;
 use governance::wire::executors::ExecutionView;
 use governance::wire::requests::{CancellationView, PolicyProgress, RequestView, RequestWithContext, ReviewView};
 use governance::{StateName, Timestamp};
@@ -27,7 +28,7 @@ pub fn status_summary(request: &RequestView, now: Option<Timestamp>) -> String {
     let mut parts = Vec::new();
     let approved: Vec<String> = request.counted_approvals().map(|review| sanitize(&review.reviewer_label())).collect();
     if !approved.is_empty() {
-        parts.push(t!(requests.approved_by, approvers = join_names(&approved)));
+        parts.push(t!(requests.approved_by, approvers = join_with_and(&approved)));
     }
     parts.extend(missing_approvals(request));
     parts.extend(blocked_reason(request));
@@ -52,7 +53,7 @@ fn missing_approvals(request: &RequestView) -> Vec<String> {
                         policy = name
                     )
                 }
-                None => t!(requests.needs, approvals = sanitize(&join_names(&policy.missing)), policy = name),
+                None => t!(requests.needs, approvals = sanitize(&join_with_and(&policy.missing)), policy = name),
             }
         })
         .collect()

@@ -1,6 +1,6 @@
 //! Prints a request as text.
 
-use crate::output::{BOLD, DIM, GREEN, RED, YELLOW, format_duration, join_names, quote_line, sanitize, sanitize_lines};
+use crate::output::{BOLD, DIM, GREEN, RED, YELLOW, format_duration, quote_line, sanitize, sanitize_lines};
 use crate::progress::{
     blocked_reason, change_lines, describe_execution, describe_outcome, start_notice, superseded_notice,
     token_not_covered_notice, whole_payload_note,
@@ -8,6 +8,7 @@ use crate::progress::{
 use anstyle::Style;
 use governance::payloads::change_summary::ChangeSummary;
 use governance::request::Verdict;
+use governance::support::list::join_with_and;
 use governance::support::markdown::strip_markdown;
 use governance::wire::executors::ExecutorRef;
 use governance::wire::requests::{PolicyProgress, RequestProgress, RequestView, RequestWithContext, ReviewView};
@@ -262,7 +263,7 @@ fn print_policy(policy: &PolicyProgress, out: &mut dyn Write) -> io::Result<()> 
     writeln!(
         out,
         "  {}",
-        t!(requests.policy_needs, YELLOW, policy = name, DIM, version, approvals = sanitize(&join_names(missing)))
+        t!(requests.policy_needs, YELLOW, policy = name, DIM, version, approvals = sanitize(&join_with_and(missing)))
     )?;
     if let Some(stage) = policy.waits_for_stage {
         writeln!(out, "    {DIM}{}{DIM:#}", t!(requests.after_stage, stage))?;

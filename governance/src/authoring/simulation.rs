@@ -14,6 +14,7 @@ use crate::policy::{Binding, Mode, Policy};
 use crate::refusal::Refusal;
 use crate::request::ReviewInput;
 use crate::request::{Request, RequestInput, StateName, Verdict};
+use crate::support::list::join_with_and;
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
@@ -190,13 +191,7 @@ impl Simulation {
 
 /// Lists the policy names, as in "Off-Hours Gate, Production Gate and Release Gate".
 fn join_policy_names<'a>(tried: impl Iterator<Item = &'a PolicySimulation>) -> String {
-    let names: Vec<&str> = tried.map(|tried| tried.policy.template.name.as_str()).collect();
-    match names.as_slice() {
-        [others @ .., last] if !others.is_empty() => {
-            t!(simulation.policies_and_last, policies = others.join(", "), last)
-        }
-        names => names.concat(),
-    }
+    join_with_and(&Vec::from_iter(tried.map(|tried| tried.policy.template.name.as_str())))
 }
 
 impl PolicySimulation {

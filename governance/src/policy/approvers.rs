@@ -8,6 +8,7 @@ use super::{Approval, Policy, Template};
 use crate::ids::{MemberId, OrgRoleId, TeamId};
 use crate::organization::people::{Member, Permission, Requesters, Roster};
 use crate::policy::quorum::with_article;
+use crate::support::list::join_with_or;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -212,10 +213,7 @@ impl Template {
         let names = self.approver_names(roster);
         match names.as_slice() {
             [] => None,
-            [one] => Some(one.clone()),
-            [most @ .., last] if names.len() <= MAX_LISTED_APPROVERS => {
-                Some(t!(policy.names_or_last, names = most.join(", "), last))
-            }
+            few if few.len() <= MAX_LISTED_APPROVERS => Some(join_with_or(few)),
             all => Some(t!(
                 policy.names_or_others,
                 names = all[..MAX_LISTED_APPROVERS - 1].join(", "),

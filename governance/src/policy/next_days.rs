@@ -7,6 +7,7 @@
 use super::clocks::{Clocks, find_transition};
 use super::{Conditions, Weekday};
 use crate::Timestamp;
+use crate::timing::time::short_duration;
 use crate::timing::zone::{Tz, offset_in_words};
 use chrono::{Datelike, Days, TimeDelta, Timelike};
 use serde::{Deserialize, Serialize};
@@ -199,12 +200,7 @@ impl Span {
 
     /// Formats the span's length: "9 h", "1 h 30 min".
     pub fn format_duration(&self) -> String {
-        let minutes = (self.to.at - self.from.at).num_minutes();
-        match (minutes / 60, minutes % 60) {
-            (0, minutes) => t!(policy.span_minutes, minutes),
-            (hours, 0) => t!(policy.span_hours, hours),
-            (hours, minutes) => t!(policy.span_hours_minutes, hours, minutes),
-        }
+        short_duration((self.to.at - self.from.at).num_minutes().unsigned_abs() * 60)
     }
 }
 

@@ -1,12 +1,22 @@
 //! Lists within sentences.
 
+use std::borrow::Borrow;
+
 /// Joins items with a conjunction: "a", "a and b", "a, b and c".
-pub(crate) fn join_with_conjunction(items: &[String], conjunction: &str) -> String {
+pub(crate) fn join_with_conjunction(items: &[impl Borrow<str>], conjunction: &str) -> String {
     match items {
         [] => String::new(),
-        [one] => one.clone(),
-        [init @ .., last] => format!("{} {conjunction} {last}", init.join(", ")),
+        [one] => one.borrow().to_owned(),
+        [init @ .., last] => format!("{} {conjunction} {}", init.join(", "), last.borrow()),
     }
+}
+
+pub fn join_with_and(items: &[impl Borrow<str>]) -> String {
+    join_with_conjunction(items, t!(policy.and))
+}
+
+pub fn join_with_or(items: &[impl Borrow<str>]) -> String {
+    join_with_conjunction(items, t!(policy.or))
 }
 
 /// Longer lists end with their number.

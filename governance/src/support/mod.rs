@@ -4,13 +4,14 @@
 pub mod fields;
 pub(crate) mod glob;
 pub mod letters;
-pub(crate) mod list;
+pub mod list;
 pub mod machine_text;
 pub mod markdown;
 pub(crate) mod memo;
 pub(crate) mod mode;
 pub mod names;
 pub mod nearest;
+pub mod numbers;
 #[cfg(feature = "openapi")]
 mod openapi;
 pub(crate) mod scope;

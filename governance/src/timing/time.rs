@@ -51,6 +51,19 @@ pub fn length_in_words(length: TimeDelta) -> String {
     format_units(&units)
 }
 
+/// Formats seconds in their two largest units, and omits the second if it's 0: "45 s", "1 min 5 s", "6 d 23 h".
+pub fn short_duration(seconds: u64) -> String {
+    match (seconds / 86_400, seconds / 3600 % 24, seconds / 60 % 60, seconds % 60) {
+        (0, 0, 0, seconds) => t!(time.short_seconds, seconds),
+        (0, 0, minutes, 0) => t!(time.short_minutes, minutes),
+        (0, 0, minutes, seconds) => t!(time.short_minutes_seconds, minutes, seconds),
+        (0, hours, 0, _) => t!(time.short_hours, hours),
+        (0, hours, minutes, _) => t!(time.short_hours_minutes, hours, minutes),
+        (days, 0, _, _) => t!(time.short_days, days),
+        (days, hours, _, _) => t!(time.short_days_hours, days, hours),
+    }
+}
+
 #[derive(Clone, Copy)]
 enum Unit {
     Second,

@@ -131,7 +131,7 @@ fn active_period_starts_now_and_an_always_active_policy_has_one_period() {
     assert_eq!(
         describe_periods(&weekends_and_nights, "2026-01-09T20:30:00Z", 7),
         [
-            "Now to Mon 12 Jan 09:00: 60 h 30 min",
+            "Now to Mon 12 Jan 09:00: 2 d 12 h",
             "Mon 12 Jan 18:00 to Tue 13 Jan 09:00: 15 h",
             "Tue 13 Jan 18:00 to Wed 14 Jan 09:00: 15 h",
             "Wed 14 Jan 18:00 to Thu 15 Jan 09:00: 15 h",

@@ -1,5 +1,7 @@
 //! Tells a member who can't start a session whom to call.
 
+use governance::support::list::join_with_or;
+
 use crate::components::requests::hidden_chars::reveal_hidden;
 
 /// Further members are only counted.
@@ -11,10 +13,8 @@ pub fn describe_initiators(names: &[String]) -> String {
     if names.len() > MAX_NAMES {
         shown.push(t!(break_glass_start.other_initiators, count = names.len() - MAX_NAMES));
     }
-    let names = match shown.split_last() {
-        None => return t!(break_glass_start.no_initiators).to_owned(),
-        Some((only, [])) => only.clone(),
-        Some((last, others)) => t!(break_glass_start.names_or, others = others.join(", "), last),
-    };
-    t!(break_glass_start.ask_initiators, names)
+    if shown.is_empty() {
+        return t!(break_glass_start.no_initiators).to_owned();
+    }
+    t!(break_glass_start.ask_initiators, names = join_with_or(&shown))
 }

@@ -1,13 +1,11 @@
 //! Compact formatting of durations.
 
 use governance::reporting::insights::Age;
+use governance::timing::time::short_duration;
 
 const MINUTE: u64 = 60;
 const HOUR: u64 = 60 * MINUTE;
 const DAY: u64 = 24 * HOUR;
-
-/// Time units in seconds, largest first.
-const UNITS: [u64; 4] = [DAY, HOUR, MINUTE, 1];
 
 /// Formats a duration with its two largest units: "2 d 4 h", "35 min". Shows seconds only below a minute.
 pub fn format_short_duration(seconds: u64) -> String {
@@ -17,14 +15,7 @@ pub fn format_short_duration(seconds: u64) -> String {
         60..86_400 => (seconds + 30) / 60 * 60,
         _ => (seconds + 1800) / 3600 * 3600,
     };
-    let Some(first) = UNITS.iter().position(|&unit| seconds >= unit) else { return format_with_unit(0, 1) };
-    let mut rest = seconds;
-    let parts = UNITS[first..].iter().take(2).filter_map(|&unit| {
-        let count = rest / unit;
-        rest %= unit;
-        (count > 0).then(|| format_with_unit(count, unit))
-    });
-    parts.collect::<Vec<_>>().join(" ")
+    short_duration(seconds)
 }
 
 /// Formats a duration in one rounded unit, short enough for a chart: "45 min", "30 h", "3 d".

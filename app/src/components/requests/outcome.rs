@@ -3,6 +3,7 @@
 use governance::gate::Gate;
 use governance::ids::BreakGlassSessionId;
 use governance::request::{Access, Basis, Verdict};
+use governance::support::list::join_with_and;
 use governance::wire::requests::{RequestView, ReviewView, TargetView};
 use governance::{Action, Executor, StateName, Timestamp, Violation};
 use leptos::prelude::*;
@@ -193,11 +194,7 @@ pub fn approver_names(request: &RequestView) -> Option<String> {
 }
 
 fn join_names(names: &[String]) -> Option<String> {
-    let joined = match names.split_last()? {
-        (only, []) => only.clone(),
-        (last, others) => t!(request_run.names_and, others = others.join(", "), last),
-    };
-    Some(reveal_hidden(&joined).0)
+    (!names.is_empty()).then(|| reveal_hidden(&join_with_and(names)).0)
 }
 
 fn stopped_form(request: &RequestView) -> AnyView {

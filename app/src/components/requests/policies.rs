@@ -4,6 +4,7 @@ use governance::Violation;
 use governance::evaluation::{Finding, Rule};
 use governance::policy::Scope;
 use governance::support::letters::capital;
+use governance::support::list::join_with_or;
 use governance::wire::Ref;
 use governance::wire::delegations::Absence;
 use governance::wire::requests::{BindingRef, FinishView, PolicyProgress};
@@ -185,10 +186,7 @@ fn describe_eligible_approvers(eligible: &[Ref]) -> String {
     let names: Vec<&str> = eligible.iter().map(|member| member.name.as_str()).collect();
     match names.as_slice() {
         [] => t!(request.no_approvers).to_owned(),
-        [one] => t!(request.one_approver, name = one),
-        [rest @ .., last] if names.len() <= MAX_LISTED_NAMES => {
-            t!(request.several_approvers, names = rest.join(", "), last)
-        }
+        few if few.len() <= MAX_LISTED_NAMES => t!(request.few_approvers, names = join_with_or(few)),
         names => t!(
             request.many_approvers,
             names = names[..MAX_LISTED_NAMES].join(", "),

@@ -14,10 +14,9 @@ pub(crate) fn title_from_reason(reason: &str) -> Option<(String, bool)> {
     if line.is_empty() {
         return None;
     }
-    match line.char_indices().nth(MAX_TITLE_CHARS) {
-        Some((end, _)) => Some((format!("{}…", line[..end].trim_end()), false)),
-        None => Some((line.clone(), line == reason.trim() && !line.contains("://"))),
-    }
+    let title = cut(&line, MAX_TITLE_CHARS);
+    let is_whole = title == reason.trim() && !title.contains("://");
+    Some((title, is_whole))
 }
 
 /// Returns a request's title in the audit log and the report: the reason on one line, as in the inbox.
@@ -34,7 +33,7 @@ mod tests {
         assert_eq!(title_from_reason(" Fix checkout\n"), Some(("Fix checkout".to_owned(), true)));
         assert_eq!(title_from_reason("Fix checkout\n\nIt hangs."), Some(("Fix checkout".to_owned(), false)));
         assert_eq!(title_from_reason("See https://example.com/1").map(|(_, is_whole)| is_whole), Some(false));
-        assert_eq!(title_from_reason(&"é".repeat(101)), Some((format!("{}…", "é".repeat(100)), false)));
+        assert_eq!(title_from_reason(&"é".repeat(101)), Some((format!("{}…", "é".repeat(99)), false)));
         assert_eq!(title_from_reason(" \n"), None);
     }
 }

@@ -1,5 +1,6 @@
 //! The policy editor's form fields, and their conversion to a policy.
 
+use crate::form::parse_number;
 use governance::Scope;
 use governance::organization::labels::parse_multi_valued;
 use governance::organization::people;
@@ -138,8 +139,8 @@ impl PolicyForm {
                 org_roles: append_names(self.approver_roles, &self.more_approver_roles),
             }),
             quorum: QuorumBody {
-                min_approvals: parse_number(&self.min_approvals).unwrap_or(0),
-                min_distinct_teams: parse_number(&self.min_distinct_teams).unwrap_or(0),
+                min_approvals: parse_number(&self.min_approvals, INVALID_NUMBER).unwrap_or(0),
+                min_distinct_teams: parse_number(&self.min_distinct_teams, INVALID_NUMBER).unwrap_or(0),
                 required_user_ids: append_people(self.required_users, &self.more_required_users),
                 required_team_ids: append_names(required_teams, &self.new_teams),
                 required_org_roles: append_names(self.required_roles, &self.more_required_roles),
@@ -149,8 +150,8 @@ impl PolicyForm {
                 labels: parse_multi_valued(&self.labels).into_iter().map(label_condition).collect(),
                 changes: self.changes,
                 weekdays: self.weekdays,
-                start_hour: parse_number(&self.start_hour),
-                end_hour: parse_number(&self.end_hour),
+                start_hour: parse_number(&self.start_hour, INVALID_NUMBER),
+                end_hour: parse_number(&self.end_hour, INVALID_NUMBER),
                 timezone: Some(self.timezone.trim().to_owned()).filter(|zone| !zone.is_empty()),
                 time_match: Some(self.time_match).filter(|word| !word.is_empty()),
                 require_reason: self.require_reason == "true",
@@ -163,8 +164,8 @@ impl PolicyForm {
             allow_delegates: self.allow_delegates == "true",
             allow_chat_approval: self.allow_chat_approval == "true",
             reminders: parse_reminders(&self.remind_after, &self.escalate_after, &self.escalate_to),
-            stage: parse_number(&self.stage),
-            wait_minutes: parse_number(&self.wait_minutes),
+            stage: parse_number(&self.stage, INVALID_NUMBER),
+            wait_minutes: parse_number(&self.wait_minutes, INVALID_NUMBER),
             require_success_in: parse_promotion_rule(&self.promotion_environments, &self.soak_minutes),
         }
     }
@@ -221,8 +222,8 @@ fn label_condition((key, values): (String, BTreeSet<String>)) -> (String, LabelV
 /// Returns `None` if all reminder fields are empty.
 fn parse_reminders(remind_after: &str, escalate_after: &str, escalate_to: &str) -> Option<RemindersBody> {
     let body = RemindersBody {
-        remind_after_hours: parse_number(remind_after),
-        escalate_after_hours: parse_number(escalate_after),
+        remind_after_hours: parse_number(remind_after, INVALID_NUMBER),
+        escalate_after_hours: parse_number(escalate_after, INVALID_NUMBER),
         escalate_to: Some(escalate_to.trim().to_owned()).filter(|team| !team.is_empty()),
     };
     (body != RemindersBody::default()).then_some(body)
@@ -236,17 +237,13 @@ fn parse_ticket_rule(prefixes: &str, link: &str) -> Option<TicketRule> {
 
 /// Returns `None` if both fields are empty.
 fn parse_promotion_rule(environments: &str, soak_minutes: &str) -> Option<PromotionRule> {
-    let (environments, soak_minutes) = (append_names(Vec::new(), environments), parse_number(soak_minutes));
+    let (environments, soak_minutes) =
+        (append_names(Vec::new(), environments), parse_number(soak_minutes, INVALID_NUMBER));
     (!environments.is_empty() || soak_minutes.is_some()).then_some(PromotionRule { environments, soak_minutes })
 }
 
 /// The value used for a number that can't be parsed. Every numeric field rejects it during validation.
 const INVALID_NUMBER: i64 = -1;
-
-fn parse_number(text: &str) -> Option<i64> {
-    let text = text.trim();
-    (!text.is_empty()).then(|| text.parse().unwrap_or(INVALID_NUMBER))
-}
 
 /// Appends the people in `typed`, which can be pasted from an email client.
 fn append_people(mut list: Vec<String>, typed: &str) -> Vec<String> {

@@ -1,8 +1,9 @@
 //! Prints a verification result as text.
 
 use super::result::{FaultWithAdvice, VerificationResult};
-use crate::output::{BOLD, DIM, GREEN, RED, YELLOW, format_thousands};
+use crate::output::{BOLD, DIM, GREEN, RED, YELLOW};
 use governance::audit::VerificationSummary;
+use governance::support::numbers::format_thousands;
 use std::io::{self, Write};
 
 /// Printed after the organization's name, because only its id is hashed and signed.

@@ -194,7 +194,7 @@ impl<'a> Iterator for Tokens<'a> {
         let bytes = text.as_bytes();
         let end = match *bytes.first()? {
             b'{' | b'}' | b'[' | b']' | b':' | b',' => 1,
-            b'"' => string_end(bytes),
+            b'"' => quoted_string_end(text, 0),
             _ => bytes.iter().position(|byte| !is_literal_byte(*byte)).filter(|end| *end > 0).unwrap_or(bytes.len()),
         };
         let (token, rest) = text.split_at(end);
@@ -203,16 +203,18 @@ impl<'a> Iterator for Tokens<'a> {
     }
 }
 
-fn string_end(bytes: &[u8]) -> usize {
-    let mut at = 1;
-    while let Some(byte) = bytes.get(at) {
+/// Returns the offset just past the double-quoted string that starts at `start`, or the text's length if the string is
+/// unterminated.
+pub fn quoted_string_end(text: &str, start: usize) -> usize {
+    let mut at = start + 1;
+    while let Some(byte) = text.as_bytes().get(at) {
         match byte {
             b'"' => return at + 1,
             b'\\' => at += 2,
             _ => at += 1,
         }
     }
-    bytes.len()
+    text.len()
 }
 
 fn is_literal_byte(byte: u8) -> bool {

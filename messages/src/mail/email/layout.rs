@@ -9,7 +9,7 @@ use crate::outgoing::cloud_event::page_url;
 use governance::evaluation::GroupedNeed;
 use governance::event::to_plain_text;
 use governance::request::StateName;
-use governance::support::visible::{one_line, sanitize};
+use governance::support::visible::{cut, one_line, sanitize};
 
 /// The sender's name for emails that don't belong to an organization.
 pub(super) const PRODUCT_NAME: &str = "Countersign";
@@ -260,8 +260,7 @@ fn to_sentence(text: &str) -> String {
 fn to_quote(text: &str) -> Option<String> {
     let lines = text.lines().map(sanitize_line);
     let text = lines.take(40).collect::<Vec<_>>().join("\n");
-    let cut = text.char_indices().nth(MAX_QUOTE_CHARS).map(|(at, _)| format!("{}…", &text[..at]));
-    Some(cut.unwrap_or(text)).filter(|text| !text.trim().is_empty())
+    Some(cut(&text, MAX_QUOTE_CHARS)).filter(|text| !text.trim().is_empty())
 }
 
 /// Sanitizes a line but keeps its indentation, which quoted code needs.

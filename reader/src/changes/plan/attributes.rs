@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::iter::Peekable;
 use std::ops::Range;
 
-use super::super::super::language::quoted_string_end;
 use super::super::model::{PayloadChanges, PlanSign, short_name};
 use super::super::secrets::{mark_all, within};
 use super::super::tree::{Entry, MAX_DEPTH, MAX_NODES, Node, SENSITIVE, Value};
+use governance::payloads::payload::quoted_string_end;
 
 /// A line without its trailing whitespace.
 #[derive(Clone, Copy)]

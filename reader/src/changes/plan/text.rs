@@ -1,12 +1,12 @@
 //! Reads a plan as `terraform plan` and `terraform show` print it. No library parses this format.
 
-use super::super::super::language::quoted_string_end;
 use super::super::model::{ChangeAction, ObjectChange, PayloadChanges, PlanSign, short_name};
 use super::super::secrets;
 use super::attributes::{Attributes, Line, read_attributes, split_sign};
 use super::{add_output, add_resource, terragrunt};
 use governance::payloads::change_summary::{ChangeCounts, PayloadFormat};
 use governance::payloads::danger::{Danger, Dangers};
+use governance::payloads::payload::quoted_string_end;
 
 /// Parts of the first lines of paragraphs that the tools print around a plan.
 const MESSAGES: &[&str] = &[

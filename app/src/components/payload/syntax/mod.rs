@@ -5,7 +5,8 @@ mod yaml;
 
 use std::ops::Range;
 
-use reader::{Language, quoted_string_end};
+use governance::payloads::payload::quoted_string_end;
+use reader::Language;
 
 pub use yaml::BlockScalarTracker;
 

@@ -14,6 +14,7 @@ pub use card::{PayloadCard, PayloadViewer};
 pub use comparison::{ComparisonCard, LinkedComparison};
 pub use summary::{ChangeSummaryCard, LinkedSummary, danger_badge, danger_mark};
 
+use governance::support::numbers::format_thousands;
 use leptos::prelude::*;
 
 use super::segments::StyledSegment;
@@ -51,26 +52,12 @@ fn format_line_count(count: usize) -> String {
     t!(payload.folded_lines, count, number = format_thousands(count))
 }
 
-/// Formats a number with thousands separators: "1,234,567".
-fn format_thousands(number: usize) -> String {
-    let digits = number.to_string();
-    let mut out = String::new();
-    for (index, digit) in digits.char_indices() {
-        if index > 0 && (digits.len() - index).is_multiple_of(3) {
-            out.push(',');
-        }
-        out.push(digit);
-    }
-    out
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
     fn numbers_have_thousands_separators() {
-        assert_eq!([0, 999, 1_000, 1_234_567].map(format_thousands), ["0", "999", "1,000", "1,234,567"]);
         assert_eq!(format_line_count(1), "1 line");
         assert_eq!(format_line_count(2_000), "2,000 lines");
     }

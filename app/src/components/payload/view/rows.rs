@@ -1,5 +1,6 @@
 //! Renders a diff as a unified or side-by-side table.
 
+use governance::support::numbers::format_thousands;
 use std::collections::HashSet;
 
 use leptos::prelude::*;
@@ -7,7 +8,7 @@ use words::view;
 
 use super::super::rendered::{DiffCell, DiffRowGroup, RenderedDiffRow};
 use super::objects::{ObjectRows, render_objects};
-use super::{format_thousands, line_number_link, render_segments};
+use super::{line_number_link, render_segments};
 use crate::kit::{classes, non_empty};
 
 /// Renders the diff in one column, or side by side if `split` is set.

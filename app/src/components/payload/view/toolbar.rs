@@ -1,10 +1,10 @@
 //! Controls to navigate a long payload: go to a line, change the part, and fold or unfold.
 
+use governance::support::numbers::format_thousands;
 use leptos::prelude::*;
 use words::view;
 
 use super::super::rendered::{RenderedPayload, RenderedPayloadBody};
-use super::format_thousands;
 use crate::components::requests::draft::KeepsDraft;
 use crate::kit::{Button, Glyph, Icon, LinkButton, Size, TextInput, Variant};
 

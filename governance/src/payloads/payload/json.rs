@@ -81,42 +81,8 @@ impl ExactJson {
 
     /// Pretty-prints the value with one item or field per line.
     pub fn indented(&self) -> String {
-        self.pretty_print(2, MAX_INDENTED_BYTES).or_else(|| self.pretty_print(0, usize::MAX)).unwrap_or_default()
-    }
-
-    fn pretty_print(&self, indent: usize, max_bytes: usize) -> Option<String> {
-        let mut out = String::with_capacity(self.as_str().len() * 2);
-        let mut depth = 0_usize;
-        let mut tokens = Tokens(self.as_str()).peekable();
-        while let Some(token) = tokens.next() {
-            let closes = matches!(tokens.peek(), Some(&("}" | "]")));
-            match token {
-                "{" | "[" if closes => {
-                    out.push_str(token);
-                    out.extend(tokens.next());
-                }
-                "{" | "[" => {
-                    depth += 1;
-                    out.push_str(token);
-                    new_line(&mut out, depth * indent);
-                }
-                "}" | "]" => {
-                    depth = depth.saturating_sub(1);
-                    new_line(&mut out, depth * indent);
-                    out.push_str(token);
-                }
-                "," => {
-                    out.push(',');
-                    new_line(&mut out, depth * indent);
-                }
-                ":" => out.push_str(": "),
-                _ => out.push_str(token),
-            }
-            if out.len() > max_bytes {
-                return None;
-            }
-        }
-        Some(out)
+        let json = self.as_str();
+        pretty_print(json, 2, MAX_INDENTED_BYTES).or_else(|| pretty_print(json, 0, usize::MAX)).unwrap_or_default()
     }
 
     /// Returns the maximum nesting depth of arrays and objects.
@@ -132,6 +98,47 @@ impl ExactJson {
         }
         deepest
     }
+}
+
+/// Pretty-prints JSON as it's written: with repeated keys, and in its order. Returns `None` if the text isn't JSON, or
+/// if the result would exceed `max_bytes`.
+pub fn pretty_print_verbatim(text: &str, max_bytes: usize) -> Option<String> {
+    pretty_print(serde_json::from_str::<&RawValue>(text).ok()?.get(), 2, max_bytes)
+}
+
+fn pretty_print(json: &str, indent: usize, max_bytes: usize) -> Option<String> {
+    let mut out = String::with_capacity(json.len() * 2);
+    let mut depth = 0_usize;
+    let mut tokens = Tokens(json).peekable();
+    while let Some(token) = tokens.next() {
+        let closes = matches!(tokens.peek(), Some(&("}" | "]")));
+        match token {
+            "{" | "[" if closes => {
+                out.push_str(token);
+                out.extend(tokens.next());
+            }
+            "{" | "[" => {
+                depth += 1;
+                out.push_str(token);
+                new_line(&mut out, depth * indent);
+            }
+            "}" | "]" => {
+                depth = depth.saturating_sub(1);
+                new_line(&mut out, depth * indent);
+                out.push_str(token);
+            }
+            "," => {
+                out.push(',');
+                new_line(&mut out, depth * indent);
+            }
+            ":" => out.push_str(": "),
+            _ => out.push_str(token),
+        }
+        if out.len() > max_bytes {
+            return None;
+        }
+    }
+    Some(out)
 }
 
 fn new_line(out: &mut String, indent: usize) {

@@ -9,7 +9,7 @@ mod json;
 mod number;
 
 pub use bound_inputs::{BoundFile, BoundInputs};
-pub use json::{ExactJson, JsonError, quoted_string_end};
+pub use json::{ExactJson, JsonError, pretty_print_verbatim, quoted_string_end};
 
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};

@@ -8,6 +8,8 @@ use governance::gate::is_guarded;
 use governance::ids::ClusterId;
 use governance::organization::resources::{ClusterGateMode, ClusterGateSettings};
 use governance::{Digest, Facts, FieldErrors};
+use rustls_pki_types::CertificateDer;
+use rustls_pki_types::pem::PemObject;
 use serde_json::{Value, json};
 use url::Url;
 
@@ -19,7 +21,6 @@ const TIMEOUT_SECONDS: u8 = 10;
 const SHORT_TIMEOUT_SECONDS: u8 = 2;
 
 const MAX_CERTIFICATE_BYTES: usize = 256 << 10;
-const CERTIFICATE_START: &str = "-----BEGIN CERTIFICATE-----";
 
 /// The same resources as `classify` exempts. They're frequent, and must work while Countersign is down.
 const IS_CHANGE: &str = "!(request.resource.group in ['authentication.k8s.io', 'authorization.k8s.io']) \
@@ -103,11 +104,8 @@ impl Endpoint {
 
 /// Whether the text has a certificate, and each is complete.
 fn has_certificates(pem: &str) -> bool {
-    let is_complete = |block: &str| {
-        let body = block.split_once("-----END CERTIFICATE-----").map(|(body, _)| body.replace('\n', ""));
-        body.and_then(|body| STANDARD.decode(body).ok()).is_some_and(|bytes| bytes.starts_with(&[0x30]))
-    };
-    pem.contains(CERTIFICATE_START) && pem.split(CERTIFICATE_START).skip(1).all(is_complete)
+    let certificates: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(pem.as_bytes()).collect();
+    certificates.is_ok_and(|all| !all.is_empty() && all.iter().all(|bytes| bytes.starts_with(&[0x30])))
 }
 
 /// The webhooks for a gate's settings, and for what is protected in its cluster.

@@ -6,29 +6,29 @@
 //! [`crate::policy::Conditions::environment_keys`], `matches_time` and [`crate::policy::RequiredLabels::matches`]). A
 //! property test checks the product against [`crate::policy::resolve`].
 
-use super::bit_set::BitSet;
-use super::space::{ActionGroup, Cell, Space};
+use super::space::{ActionGroup, Cell, Space, bits_where};
 use crate::organization::people::Permission;
 use crate::organization::resources::{EnvironmentNames, Target};
 use crate::policy::{Place, Template};
 use crate::support::names::key;
+use fixedbitset::FixedBitSet;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The requests that a policy matches, given the resources that it's bound to.
 #[derive(Clone, Debug)]
 pub struct Coverage {
-    pub(super) moments: BitSet,
+    pub(super) moments: FixedBitSet,
     /// The targets that are within a bound resource, and whose environment name and labels meet the conditions.
-    pub(super) targets: BitSet,
-    pub(super) actions: BitSet,
+    pub(super) targets: FixedBitSet,
+    pub(super) actions: FixedBitSet,
 }
 
 impl Coverage {
     pub(super) fn intersection(&self, other: &Self) -> Self {
         Self {
-            moments: self.moments.intersection(&other.moments),
-            targets: self.targets.intersection(&other.targets),
-            actions: self.actions.intersection(&other.actions),
+            moments: &self.moments & &other.moments,
+            targets: &self.targets & &other.targets,
+            actions: &self.actions & &other.actions,
         }
     }
 }
@@ -37,9 +37,9 @@ impl Space<'_> {
     /// Returns the coverage of a template bound at `places`. The space must have been built with these places.
     pub fn coverage<'p>(&self, template: &Template, places: impl IntoIterator<Item = &'p Place>) -> Coverage {
         let conditions = &template.conditions;
-        let empty = BitSet::empty(self.targets.len());
+        let empty = FixedBitSet::with_capacity(self.targets.len());
         let in_places = places.into_iter().filter_map(|place| self.targets_by_place.get(place));
-        let in_places = in_places.fold(empty, |all, place| all.union(place));
+        let in_places = in_places.fold(empty, |all, place| &all | place);
         // Test each distinct environment name only once, because many targets share one.
         let names = self.targets.iter().map(|target| self.resources.environment_names(target)).collect::<Vec<_>>();
         let distinct: BTreeSet<_> = names.iter().copied().collect();
@@ -50,15 +50,14 @@ impl Space<'_> {
         let matches_by_name: BTreeMap<_, _> = distinct.into_iter().map(|name| (name, name_matches(name))).collect();
         let required = &conditions.labels;
         let labelled = |target: &Target| required.is_empty() || required.matches(&self.resources.labels_at(target));
-        let meets_conditions = BitSet::from_fn(self.targets.len(), |target| {
-            matches_by_name[&names[target]] && labelled(&self.targets[target])
-        });
+        let meets_conditions =
+            bits_where(self.targets.len(), |target| matches_by_name[&names[target]] && labelled(&self.targets[target]));
         Coverage {
-            moments: BitSet::from_fn(self.moments.len(), |at| {
+            moments: bits_where(self.moments.len(), |at| {
                 conditions.matches_time(self.moments[at], self.organization_zone)
             }),
-            targets: in_places.intersection(&meets_conditions),
-            actions: BitSet::from_fn(self.actions.len(), |action| template.protects(self.actions[action])),
+            targets: &in_places & &meets_conditions,
+            actions: bits_where(self.actions.len(), |action| template.protects(self.actions[action])),
         }
     }
 
@@ -67,13 +66,10 @@ impl Space<'_> {
         self.first_with_actions(&coverage.actions, coverage)
     }
 
-    fn first_with_actions(&self, actions: &BitSet, coverage: &Coverage) -> Option<Cell> {
-        let at = coverage.moments.first()?;
+    fn first_with_actions(&self, actions: &FixedBitSet, coverage: &Coverage) -> Option<Cell> {
+        let at = coverage.moments.minimum()?;
         let first_in_group = |group: &ActionGroup| {
-            Some((
-                actions.intersection(&group.actions).first()?,
-                group.targets.intersection(&coverage.targets).first()?,
-            ))
+            Some(((actions & &group.actions).minimum()?, (&group.targets & &coverage.targets).minimum()?))
         };
         let (action, target) = self.action_groups.iter().filter_map(first_in_group).min()?;
         Some(self.cell(action, target, at))
@@ -81,15 +77,15 @@ impl Space<'_> {
 
     /// Returns a request that is in `coverage` but not in `other`.
     pub fn first_outside(&self, coverage: &Coverage, other: &Coverage) -> Option<Cell> {
-        let at = coverage.moments.first()?;
-        let uncovered_moment = coverage.moments.difference(&other.moments).first();
+        let at = coverage.moments.minimum()?;
+        let uncovered_moment = first_missing(&coverage.moments, &other.moments);
         let first_in_group = |group: &ActionGroup| {
-            let (actions, targets) =
-                (coverage.actions.intersection(&group.actions), coverage.targets.intersection(&group.targets));
-            let target = targets.first()?;
-            let unprotected = actions.difference(&other.actions).first().map(|action| (action, target, at));
-            let protected = actions.intersection(&other.actions).first().and_then(|action| {
-                let uncovered_target = targets.difference(&other.targets).first().map(|target| (action, target, at));
+            let actions = &coverage.actions & &group.actions;
+            let targets = &coverage.targets & &group.targets;
+            let target = targets.minimum()?;
+            let unprotected = first_missing(&actions, &other.actions).map(|action| (action, target, at));
+            let protected = (&actions & &other.actions).minimum().and_then(|action| {
+                let uncovered_target = first_missing(&targets, &other.targets).map(|target| (action, target, at));
                 uncovered_target.or_else(|| Some((action, target, uncovered_moment?)))
             });
             unprotected.into_iter().chain(protected).min()
@@ -102,7 +98,7 @@ impl Space<'_> {
     /// skipped, because a member who has them can also open the requests that need a subset.
     pub(super) fn first_per_permission_set(&self, coverage: &Coverage) -> Vec<Cell> {
         let candidates = self.actions_by_permissions.iter().filter_map(|(needs, actions)| {
-            let cell = self.first_with_actions(&coverage.actions.intersection(actions), coverage)?;
+            let cell = self.first_with_actions(&(&coverage.actions & actions), coverage)?;
             Some((*needs, cell))
         });
         let candidates: Vec<(&[Permission], Cell)> = candidates.collect();
@@ -112,4 +108,9 @@ impl Space<'_> {
         let is_minimal = |needs: &[Permission]| !candidates.iter().any(|(other, _)| has_proper_subset(needs, other));
         candidates.iter().filter(|(needs, _)| is_minimal(needs)).map(|(_, cell)| *cell).collect()
     }
+}
+
+/// Returns the smallest index that only `bits` has. Unlike `difference`, this compares whole words.
+fn first_missing(bits: &FixedBitSet, other: &FixedBitSet) -> Option<usize> {
+    (&(bits ^ other) & bits).minimum()
 }

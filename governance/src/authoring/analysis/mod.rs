@@ -12,7 +12,6 @@
 //!
 //! Findings compare policies in pairs. A policy that only several others together make redundant isn't reported.
 
-mod bit_set;
 pub mod compare;
 mod condition_terms;
 pub mod coverage;

@@ -11,7 +11,6 @@
 //! An organization can have hundreds of custom actions. An action's valid targets depend only on its target kinds, so
 //! actions with the same kinds are processed as a group where possible.
 
-use super::bit_set::BitSet;
 use super::condition_terms::ConditionTerms;
 use super::coverage::Coverage;
 use super::moments::distinct_moments;
@@ -22,6 +21,7 @@ use crate::organization::people::Permission;
 use crate::organization::resources::{Resources, Scope, Target};
 use crate::policy::{Conditions, Place, Template};
 use crate::timing::zone::Tz;
+use fixedbitset::FixedBitSet;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A point in the request space. It represents all requests that the analyzed policies can't distinguish from it.
@@ -43,15 +43,15 @@ pub struct Space<'a> {
     pub(super) actions: Vec<Action>,
     pub(super) action_groups: Vec<ActionGroup>,
     /// The actions, grouped by the permissions needed to request them.
-    pub(super) actions_by_permissions: BTreeMap<&'static [Permission], BitSet>,
-    pub(super) targets_by_place: BTreeMap<Place, BitSet>,
+    pub(super) actions_by_permissions: BTreeMap<&'static [Permission], FixedBitSet>,
+    pub(super) targets_by_place: BTreeMap<Place, FixedBitSet>,
 }
 
 /// Actions that have the same target kinds, and the targets that are valid for them.
 #[derive(Clone, Debug)]
 pub(super) struct ActionGroup {
-    pub actions: BitSet,
-    pub targets: BitSet,
+    pub actions: FixedBitSet,
+    pub targets: FixedBitSet,
 }
 
 /// Deleting a project has a group of its own, because it also acts on environments.
@@ -76,10 +76,10 @@ impl<'a> Space<'a> {
         let zones: Vec<Tz> = zones.into_values().collect();
         let targets = distinct_targets(resources, places, &ConditionTerms::from_conditions(conditions));
         let targets_where =
-            |predicate: &dyn Fn(&Target) -> bool| BitSet::from_fn(targets.len(), |target| predicate(&targets[target]));
+            |predicate: &dyn Fn(&Target) -> bool| bits_where(targets.len(), |target| predicate(&targets[target]));
         let known: Vec<&Definition> = resources.actions().all().collect();
         let actions =
-            |predicate: &dyn Fn(&Definition) -> bool| BitSet::from_fn(known.len(), |action| predicate(known[action]));
+            |predicate: &dyn Fn(&Definition) -> bool| bits_where(known.len(), |action| predicate(known[action]));
         // One action represents each group.
         let kinds: BTreeMap<_, Action> =
             known.iter().map(|definition| (group_key(definition), definition.action)).collect();
@@ -107,11 +107,10 @@ impl<'a> Space<'a> {
 
     /// Returns the points in a coverage, ordered by action, then target, then moment.
     pub fn cells(&self, coverage: &Coverage) -> impl Iterator<Item = Cell> {
-        coverage.actions.iter().flat_map(move |action| {
+        coverage.actions.ones().flat_map(move |action| {
             let kind = self.action_groups.iter().find(|kind| kind.actions.contains(action));
-            let targets =
-                kind.map_or_else(Vec::new, |kind| coverage.targets.intersection(&kind.targets).iter().collect());
-            let moments = coverage.moments.iter().collect::<Vec<_>>();
+            let targets = kind.map_or_else(Vec::new, |kind| coverage.targets.intersection(&kind.targets).collect());
+            let moments = coverage.moments.ones().collect::<Vec<_>>();
             let pairs =
                 targets.into_iter().flat_map(move |target| moments.clone().into_iter().map(move |at| (target, at)));
             pairs.map(move |(target, at)| self.cell(action, target, at))
@@ -122,4 +121,11 @@ impl<'a> Space<'a> {
     pub(super) fn cell(&self, action: usize, target: usize, at: usize) -> Cell {
         Cell { at: self.moments[at], target: self.targets[target], action: self.actions[action] }
     }
+}
+
+/// Returns the indexes below `length` for which `predicate` holds.
+pub(super) fn bits_where(length: usize, predicate: impl Fn(usize) -> bool) -> FixedBitSet {
+    let mut bits = FixedBitSet::with_capacity(length);
+    bits.extend((0..length).filter(|index| predicate(*index)));
+    bits
 }

@@ -18,7 +18,7 @@ pub struct PolicySources {
 
 struct SourceFile {
     name: String,
-    text: String,
+    positions: yaml::Positions,
     /// The index of this file's first action in the merged file.
     action_offset: usize,
     schedule_offset: usize,
@@ -46,7 +46,7 @@ impl PolicySources {
                     for warning in PolicyFile::warnings(&text) {
                         print_diagnostic(WARNING, &name, &warning, err)?;
                     }
-                    sources.add(name, text, read);
+                    sources.add(name, &text, read);
                 }
                 Err(problem) => {
                     readable = false;
@@ -57,12 +57,12 @@ impl PolicySources {
         Ok(readable.then_some(sources))
     }
 
-    fn add(&mut self, name: String, text: String, parsed: PolicyFile) {
+    fn add(&mut self, name: String, text: &str, parsed: PolicyFile) {
         let PolicyFile { actions, schedules, policies, bindings, .. } = &mut self.merged;
         let before = actions.as_ref().map_or(0, Vec::len);
         self.files.push(SourceFile {
             name,
-            text,
+            positions: yaml::Positions::read(text),
             action_offset: before,
             schedule_offset: schedules.as_ref().map_or(0, Vec::len),
             policy_offset: policies.len(),
@@ -99,7 +99,12 @@ impl PolicySources {
             match self.locate_field(&error.field) {
                 Some((source, field)) => {
                     let error = FieldError { field, message: error.message.clone() };
-                    print_diagnostic(ERROR, &source.name, &yaml::Problem::from_field_error(&source.text, &error), err)?;
+                    print_diagnostic(
+                        ERROR,
+                        &source.name,
+                        &yaml::Problem::from_field_error(&source.positions, &error),
+                        err,
+                    )?;
                 }
                 None => {
                     writeln!(err, "{RED}{}{RED:#}: {BOLD}{}{BOLD:#}: {}", t!(common.error), error.field, error.message)?

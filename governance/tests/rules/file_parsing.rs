@@ -5,6 +5,7 @@ use governance::authoring::policy_file::PolicyFile;
 use governance::organization::action::Actions;
 use governance::policy::PolicyBody;
 use governance::samples::{production_gate_body, roster};
+use governance::support::yaml::Positions;
 use governance::support::yaml::Problem;
 use governance::{Action, FieldError, Scope};
 
@@ -55,7 +56,7 @@ fn byte_order_mark_and_crlf_line_endings_are_accepted() {
     let saved = format!("\u{feff}{}", text.replace('\n', "\r\n"));
     assert_eq!(PolicyFile::read(&saved), PolicyFile::read(&text));
     let error = FieldError { field: "policies[0].scope".into(), message: "no".into() };
-    let problem = Problem::from_field_error(&saved, &error);
+    let problem = Problem::from_field_error(&Positions::read(&saved), &error);
     assert_eq!((problem.line, problem.column), (3, 10));
 }
 
@@ -78,7 +79,7 @@ bindings: []
         policies.iter().map(|it| (it.name.as_str(), it.quorum.min_approvals, it.requester_can_approve)).collect();
     assert_eq!(actual, [("One", 2, false), ("Two", 2, false), ("Three", 2, true)]);
     let error = FieldError { field: "policies[2].quorum.minApprovals".into(), message: "no".into() };
-    assert_eq!(Problem::from_field_error(text, &error).line, 5, "where it was written");
+    assert_eq!(Problem::from_field_error(&Positions::read(text), &error).line, 5, "where it was written");
     let wrong = text.replace("<<: *gate", "<<: gate");
     assert!(
         PolicyFile::read(&wrong).unwrap_err().to_string().starts_with("6:3: document 1: policies[1].<<: unknown field")

@@ -61,7 +61,7 @@ pub use report::{CaseReport, Difference, Report, ReportValue};
 use crate::authoring::policy_file::empty_approvers_warnings;
 use crate::authoring::simulation::dry_run;
 use crate::policy::Policy;
-use crate::support::yaml::{Path, locate, parse_documents};
+use crate::support::yaml::{Path, Positions, parse_documents};
 use file::TestDocument;
 use policy_files::{TestedFile, is_policy_file, trace};
 
@@ -76,8 +76,8 @@ impl DocumentIssue {
         Self { path, message: message.into() }
     }
 
-    fn into_problem(self, text: &str, document: usize) -> Problem {
-        Problem::at(text, document, &self.path, self.message)
+    fn into_problem(self, positions: &Positions, document: usize) -> Problem {
+        Problem::at(positions, document, &self.path, self.message)
     }
 }
 
@@ -110,11 +110,13 @@ pub fn run_files(texts: &[&str]) -> Vec<Result<Report, Vec<Problem>>> {
 }
 
 /// Adds the faults of the policy `files` to them, and sets `are_tested` if a document uses them.
-fn run_cases(text: &str, files: &mut [TestedFile<'_>], are_tested: &mut bool) -> Result<Report, Vec<Problem>> {
+fn run_cases(text: &str, files: &mut [TestedFile], are_tested: &mut bool) -> Result<Report, Vec<Problem>> {
     let mut report = Report::default();
     let mut problems = Vec::new();
     let empty = t!(policy_tests.empty);
-    for read in parse_documents::<TestDocument>(text, empty).map_err(|problem| vec![problem])? {
+    let documents = parse_documents::<TestDocument>(text, empty).map_err(|problem| vec![problem])?;
+    let positions = Positions::read(text);
+    for read in documents {
         let number = read.number;
         let mut document = read.value;
         let files = if document.policies.is_empty() { &mut *files } else { &mut [] };
@@ -130,7 +132,7 @@ fn run_cases(text: &str, files: &mut [TestedFile<'_>], are_tested: &mut bool) ->
             document.bindings.iter().position(|binding| !binding.schedule.as_deref().is_some_and(is_own_schedule));
         if let (Some(index), false) = (own_binding, files.is_empty()) {
             let issue = DocumentIssue::new(Path::from_key("bindings").index(index), t!(policy_tests.binding_in_cases));
-            problems.push(issue.into_problem(text, number));
+            problems.push(issue.into_problem(&positions, number));
             continue;
         }
         for file in files.iter() {
@@ -143,7 +145,7 @@ fn run_cases(text: &str, files: &mut [TestedFile<'_>], are_tested: &mut bool) ->
         for mut issue in errors {
             match trace(&mut issue, &document, files) {
                 Some(file) => files[file].add_problem(issue),
-                None => problems.push(issue.into_problem(text, number)),
+                None => problems.push(issue.into_problem(&positions, number)),
             }
         }
         if !is_valid || !problems.is_empty() {
@@ -152,17 +154,17 @@ fn run_cases(text: &str, files: &mut [TestedFile<'_>], are_tested: &mut bool) ->
         for mut issue in warnings {
             match trace(&mut issue, &document, files) {
                 Some(file) => files[file].add_warning(issue),
-                None => report.warnings.push(issue.into_problem(text, number)),
+                None => report.warnings.push(issue.into_problem(&positions, number)),
             }
         }
-        report.warnings.extend(empty_approvers_warnings(text, number, &read.tree));
+        report.warnings.extend(empty_approvers_warnings(&positions, number, &read.tree));
         // A policy file doesn't have the organization's zone, so the cases could disagree with the server.
         let uses_default_zone =
             |policy: &Policy| policy.template.conditions.limits_time() && policy.template.conditions.timezone.is_none();
         let needs_zone = facts.policies.policies.iter().any(uses_default_zone)
             || document.schedules.iter().any(|schedule| schedule.timezone.is_none());
         if !files.is_empty() && read.tree.get("organization").is_none() && needs_zone {
-            report.warnings.push(Problem::at(text, number, &Path::default(), t!(policy_tests.zone_missing)));
+            report.warnings.push(Problem::at(&positions, number, &Path::default(), t!(policy_tests.zone_missing)));
         }
         let first_case = report.cases.len();
         for case in cases {
@@ -170,12 +172,11 @@ fn run_cases(text: &str, files: &mut [TestedFile<'_>], are_tested: &mut bool) ->
             let mut actual = dry_run(&case.input, &reviews, &facts, case.at);
             actual.opened.iter_mut().for_each(|request| request.history = Some(case.history.clone()));
             let differences = compare::differences(&case, &actual, &facts);
-            // Finding the line parses the file again, so do it only for failed cases.
-            let line = (!differences.is_empty()).then(|| locate(text, number, &case.path).0);
+            let line = (!differences.is_empty()).then(|| positions.locate(number, &case.path, None).0);
             report.cases.push(CaseReport { document: number, line, name: case.name, differences });
         }
         if document.policies.is_empty() && !report.cases[first_case..].iter().all(CaseReport::passed) {
-            report.warnings.push(Problem::at(text, number, &Path::default(), t!(policy_tests.no_policies)));
+            report.warnings.push(Problem::at(&positions, number, &Path::default(), t!(policy_tests.no_policies)));
         }
     }
     if problems.is_empty() { Ok(report) } else { Err(problems) }

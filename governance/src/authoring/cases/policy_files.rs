@@ -4,7 +4,7 @@ use super::file::TestDocument;
 use super::{DocumentIssue, Problem};
 use crate::authoring::policy_file::PolicyFile;
 use crate::organization::people::parse_people_list;
-use crate::support::yaml::parse_documents;
+use crate::support::yaml::{Positions, parse_documents};
 use serde::de::IgnoredAny;
 
 /// Whether the text is meant as a policy file, which has no cases.
@@ -15,21 +15,22 @@ pub(super) fn is_policy_file(text: &str) -> bool {
 }
 
 /// One policy file, with the errors and warnings that reading and testing it have found.
-pub(super) struct TestedFile<'a> {
-    text: &'a str,
+pub(super) struct TestedFile {
+    positions: Positions,
     /// `None` if it can't be read.
     content: Option<PolicyFile>,
     pub problems: Vec<Problem>,
     pub warnings: Vec<Problem>,
 }
 
-impl<'a> TestedFile<'a> {
-    pub fn read(text: &'a str) -> Self {
+impl TestedFile {
+    pub fn read(text: &str) -> Self {
+        let positions = Positions::read(text);
         match PolicyFile::read(text) {
             Ok(content) => {
-                Self { text, content: Some(content), problems: Vec::new(), warnings: PolicyFile::warnings(text) }
+                Self { positions, content: Some(content), problems: Vec::new(), warnings: PolicyFile::warnings(text) }
             }
-            Err(problem) => Self { text, content: None, problems: vec![problem], warnings: Vec::new() },
+            Err(problem) => Self { positions, content: None, problems: vec![problem], warnings: Vec::new() },
         }
     }
 
@@ -38,11 +39,11 @@ impl<'a> TestedFile<'a> {
     }
 
     pub fn add_problem(&mut self, issue: DocumentIssue) {
-        add_once(&mut self.problems, issue.into_problem(self.text, 1));
+        add_once(&mut self.problems, issue.into_problem(&self.positions, 1));
     }
 
     pub fn add_warning(&mut self, issue: DocumentIssue) {
-        add_once(&mut self.warnings, issue.into_problem(self.text, 1));
+        add_once(&mut self.warnings, issue.into_problem(&self.positions, 1));
     }
 
     /// Appends the file's lists to the document's.
@@ -94,7 +95,7 @@ fn add_once(all: &mut Vec<Problem>, problem: Problem) {
 
 /// If an issue of a merged document is about an entry of a policy file, returns that file's index, and changes the path
 /// to the one within it. The files' entries stand at the end of each list.
-pub(super) fn trace(issue: &mut DocumentIssue, merged: &TestDocument, files: &[TestedFile<'_>]) -> Option<usize> {
+pub(super) fn trace(issue: &mut DocumentIssue, merged: &TestDocument, files: &[TestedFile]) -> Option<usize> {
     let (list, index) = issue.path.list_entry()?;
     let mut start = match list {
         "actions" => merged.actions.len(),

@@ -1,6 +1,7 @@
 //! The error for an invalid value in a YAML document, with a readable message and a location.
 
-use super::path::{EntryPart, Path};
+use super::path::Path;
+use super::positions::EntryPart;
 use serde::de::{Error, Expected, Unexpected};
 use std::fmt;
 

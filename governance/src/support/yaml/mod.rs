@@ -4,13 +4,15 @@
 mod error;
 mod node;
 mod path;
+mod positions;
 mod problem;
 mod read;
 mod scalars;
 mod tree;
 mod write;
 
-pub(crate) use path::{Path, locate};
+pub(crate) use path::Path;
+pub use positions::Positions;
 pub use problem::Problem;
 pub(crate) use read::parse_documents;
 pub use read::{parse_as_json, parse_as_json_within};

@@ -2,7 +2,8 @@
 //! says what to write.
 
 use super::error::{YamlLocation, YamlValueError};
-use super::path::{EntryPart, Path};
+use super::path::Path;
+use super::positions::EntryPart;
 use super::tree::{MappingEntry, Scalar, ScalarKind, Tree, resolve_entries};
 use crate::policy::labels::LabelValues;
 use serde::de::{DeserializeSeed, Deserializer, Error, IntoDeserializer, MapAccess, SeqAccess, Unexpected, Visitor};

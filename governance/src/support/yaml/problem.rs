@@ -1,6 +1,7 @@
 //! Errors and warnings in a file, with their positions.
 
-use super::path::{Path, locate_item};
+use super::path::Path;
+use super::positions::Positions;
 use crate::support::fields::FieldError;
 use serde::Serialize;
 use std::fmt;
@@ -21,15 +22,15 @@ pub struct Problem {
 impl Problem {
     /// Builds a problem at `path` in the given document (counting from 1). In a list, points to the item that the
     /// message names in backticks.
-    pub(crate) fn at(text: &str, document: usize, path: &Path, message: impl Into<String>) -> Self {
+    pub(crate) fn at(positions: &Positions, document: usize, path: &Path, message: impl Into<String>) -> Self {
         let message = message.into();
-        let (line, column) = locate_item(text, document, path, message.split('`').nth(1));
+        let (line, column) = positions.locate(document, path, message.split('`').nth(1));
         Self { document, line, column, field: path.to_string(), message }
     }
 
-    /// Builds a problem from a field error, located at that field in the first document of `text`.
-    pub fn from_field_error(text: &str, error: &FieldError) -> Self {
-        let at = Self::at(text, 1, &Path::parse(&error.field), error.message.clone());
+    /// Builds a problem from a field error, located at that field in the first document.
+    pub fn from_field_error(positions: &Positions, error: &FieldError) -> Self {
+        let at = Self::at(positions, 1, &Path::parse(&error.field), error.message.clone());
         Self { field: error.field.clone(), ..at }
     }
 }

@@ -2,7 +2,8 @@
 
 use super::error::YamlValueError;
 use super::node::Node;
-use super::path::{Path, locate_source_path};
+use super::path::Path;
+use super::positions::Positions;
 use super::problem::Problem;
 use super::tree::Tree;
 use serde::Deserialize;
@@ -42,7 +43,7 @@ pub(crate) fn parse_documents<T: DeserializeOwned>(
         documents.push(Document { number, value, tree });
     }
     if documents.is_empty() {
-        return Err(Problem::at(text, 1, &Path::default(), empty_message));
+        return Err(Problem::at(&Positions::read(text), 1, &Path::default(), empty_message));
     }
     Ok(documents)
 }
@@ -93,14 +94,15 @@ pub(super) fn strip_bom(text: &str) -> &str {
     text.strip_prefix('\u{feff}').unwrap_or(text)
 }
 
-pub(super) fn raw_documents(text: &str) -> yaml_serde::Deserializer<'_> {
+fn raw_documents(text: &str) -> yaml_serde::Deserializer<'_> {
     yaml_serde::Deserializer::from_str(text)
 }
 
 fn value_problem(text: &str, document: usize, error: YamlValueError) -> Problem {
     let YamlValueError { message, location: place } = error;
-    let Some(place) = place else { return Problem::at(text, document, &Path::default(), message) };
-    let (line, column) = locate_source_path(text, document, &place.source_path, place.part);
+    let positions = Positions::read(text);
+    let Some(place) = place else { return Problem::at(&positions, document, &Path::default(), message) };
+    let (line, column) = positions.locate_part(document, &place.source_path, place.part);
     let problem = Problem { document, line, column, field: place.field.to_string(), message };
     no_break_space_problem(text, document, line).unwrap_or(problem)
 }

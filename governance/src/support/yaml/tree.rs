@@ -4,7 +4,6 @@
 //! first for its structure, then for the scalars' text.
 
 use super::path::Path;
-use crate::support::names;
 use serde::de::{
     Deserialize, DeserializeSeed, Deserializer, EnumAccess, Error, IgnoredAny, MapAccess, SeqAccess, VariantAccess,
     Visitor,
@@ -52,7 +51,7 @@ pub(super) struct MappingEntry<'t> {
 }
 
 /// The key that merges in the entries of other mappings.
-const MERGE_KEY: &str = "<<";
+pub(super) const MERGE_KEY: &str = "<<";
 
 impl Tree {
     pub(crate) fn is_null(&self) -> bool {
@@ -63,13 +62,6 @@ impl Tree {
     pub(crate) fn get(&self, key: &str) -> Option<&Self> {
         let Self::Map(own) = self else { return None };
         resolve_entries(own, &Path::default()).into_iter().find(|entry| entry.key == key).map(|entry| entry.value)
-    }
-
-    /// Returns the index of `text`, if this is a list that contains it.
-    pub(super) fn position(&self, text: &str) -> Option<usize> {
-        let Self::List(items) = self else { return None };
-        let same = |item: &Self| matches!(item, Self::Scalar(scalar) if names::same(&scalar.text, text));
-        items.iter().position(same)
     }
 
     /// Reads a document's structure, and takes the memory that it needs as JSON from `budget`.

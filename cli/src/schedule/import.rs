@@ -25,11 +25,14 @@ pub struct Args {
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let ImportedWindows { timezone, windows, skipped } = match value_or_status(read_windows(args), streams)? {
+    let ImportedWindows { timezone, windows, skipped, joined } = match value_or_status(read_windows(args), streams)? {
         Ok(imported) => imported,
         Err(status) => return Ok(status),
     };
     writeln!(streams.err, "{}", t!(schedules.imported, count = windows.len(), skipped))?;
+    if joined > 0 {
+        writeln!(streams.err, "{}", t!(schedules.joined_events, count = joined))?;
+    }
     let schedule =
         ScheduleEntry { name: args.name.clone(), timezone: Some(timezone), windows, ..ScheduleEntry::default() };
     write!(streams.out, "{}", PolicyFile { schedules: Some(vec![schedule]), ..PolicyFile::default() }.to_yaml())?;

@@ -230,6 +230,8 @@ pub struct ImportedWindows {
     pub windows: Vec<WindowBody>,
     /// The number of events that were left out because they're over, cancelled or take no time.
     pub skipped: usize,
+    /// The number of events that were joined with another, because they have the same times.
+    pub joined: usize,
 }
 
 /// The freezes and planned requests of an environment.

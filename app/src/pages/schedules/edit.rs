@@ -100,13 +100,16 @@ async fn apply_intent(
 async fn import(system: &System, caller: &Caller, fields: &mut ScheduleForm) -> Result<String, AppError> {
     let file =
         CalendarFileBody { calendar: fields.calendar.clone(), timezone: Some(fields.timezone.trim().to_owned()) };
-    let ImportedWindows { timezone, windows, skipped } = schedules::import(system, caller, file).await?;
+    let ImportedWindows { timezone, windows, skipped, joined } = schedules::import(system, caller, file).await?;
     let mut rows = fields.windows();
     // Importing a newer copy of a file adds only what is new.
     let new: Vec<_> = windows.into_iter().map(WindowFields::from).filter(|row| !rows.contains(row)).collect();
     let mut notice = t!(schedules.imported, count = new.len());
     if skipped > 0 {
         notice = format!("{notice} {}", t!(schedules.skipped_events, count = skipped));
+    }
+    if joined > 0 {
+        notice = format!("{notice} {}", t!(schedules.joined_events, count = joined));
     }
     rows.extend(new);
     fields.set_rows(&rows);

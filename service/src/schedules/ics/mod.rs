@@ -8,13 +8,13 @@ use calcard::icalendar::{
     ICalendar, ICalendarComponent, ICalendarParameterName, ICalendarProperty as P, ICalendarStatus,
 };
 use calcard::{Entry, Parser};
-use chrono::{NaiveDate, NaiveDateTime, TimeDelta};
+use chrono::{NaiveDateTime, TimeDelta};
 use governance::Timestamp;
 use governance::support::visible::one_line;
 use governance::timing::schedule::{MAX_WINDOWS, Repeat, WindowBody, WindowKind, format_local};
 use governance::timing::zone::Tz;
 use governance::wire::schedules::ImportedWindows;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use times::{EventTime, Zones};
 
 const MAX_FILE_BYTES: usize = 1 << 20;
@@ -26,6 +26,8 @@ const MAX_REPEATING_EVENTS: usize = 1000;
 pub(super) fn read(text: &str, zone: Tz, now: Timestamp) -> Result<ImportedWindows, String> {
     let calendars = parse(text)?;
     let (mut windows, mut skipped, mut repeating) = (Vec::new(), 0, 0);
+    let mut periods = BTreeSet::new();
+    let mut joined = 0;
     for calendar in &calendars {
         let events = || calendar.components.iter().filter(|component| component.component_type.is_event());
         let mut reader = EventReader { zones: Zones::new(calendar, zone), now, replacements: BTreeMap::new() };
@@ -37,7 +39,19 @@ pub(super) fn read(text: &str, zone: Tz, now: Timestamp) -> Result<ImportedWindo
             let found =
                 reader.windows(event).map_err(|cause| t!(schedules.event_refused, event = title(event), cause))?;
             skipped += usize::from(found.is_empty());
-            windows.extend(found);
+            // A country's calendar lists a holiday once for each region.
+            for window in found {
+                if periods.insert((
+                    window.start.clone(),
+                    window.end.clone(),
+                    window.repeat.clone(),
+                    window.except.clone(),
+                )) {
+                    windows.push(window);
+                } else {
+                    joined += 1;
+                }
+            }
             if windows.len() > MAX_WINDOWS || repeating > MAX_REPEATING_EVENTS {
                 return Err(t!(schedules.too_many_events, most = MAX_WINDOWS));
             }
@@ -47,7 +61,7 @@ pub(super) fn read(text: &str, zone: Tz, now: Timestamp) -> Result<ImportedWindo
         return Err(t!(schedules.no_coming_events, count = skipped));
     }
     windows.sort_by(|one, other| one.start.cmp(&other.start));
-    Ok(ImportedWindows { timezone: zone.name().to_owned(), windows, skipped })
+    Ok(ImportedWindows { timezone: zone.name().to_owned(), windows, skipped, joined })
 }
 
 fn parse(text: &str) -> Result<Vec<ICalendar>, String> {
@@ -81,6 +95,10 @@ fn check_structure(text: &str) -> Result<(), String> {
     for line in text.lines() {
         let (name, value) =
             line.split_once(':').ok_or_else(|| t!(schedules.line_invalid, line = one_line(line, 80)))?;
+        // A browser puts this character in place of each byte that isn't UTF-8.
+        if name.to_ascii_uppercase().starts_with("SUMMARY") && value.contains(char::REPLACEMENT_CHARACTER) {
+            return Err(t!(schedules.not_unicode).to_owned());
+        }
         if name.eq_ignore_ascii_case("BEGIN") {
             open.push(value);
         } else if name.eq_ignore_ascii_case("END") && !open.pop().is_some_and(|begun| begun.eq_ignore_ascii_case(value))
@@ -122,34 +140,39 @@ impl EventReader<'_> {
         if length.is_zero() {
             return Ok(Vec::new());
         }
-        let window = |start: NaiveDateTime| WindowBody {
+        let window = |start: NaiveDateTime, end: NaiveDateTime| WindowBody {
             name: title(event),
             kind: WindowKind::Deny,
             start: format_local(start),
-            end: format_local(start + length),
+            end: format_local(end),
             repeat: None,
             except: Vec::new(),
         };
-        let left_out = self.left_out_days(event, &start)?;
+        let left_out = self.left_out_starts(event, &start)?;
         let mut single_starts: Vec<NaiveDateTime> =
-            self.zones.times(event, &P::Rdate)?.iter().map(|time| time.on_day_of(&start)).collect();
+            self.zones.times(event, &P::Rdate)?.iter().map(|time| time.in_series(&start)).collect();
         let mut windows = Vec::new();
         let rule = if recurrence_id.is_none() { rule::read(event, &start, self.zones.schedule)? } else { None };
         if rule.as_ref().is_none_or(|(_, first)| *first != start.local) {
             single_starts.push(start.local);
         }
         if let Some((repeat, first)) = rule {
-            let matters = |day: &&NaiveDate| {
-                repeat.selects(first.date(), **day) && day.and_time(first.time()) + length > self.local_now()
+            let matters = |start: &&NaiveDateTime| {
+                let is_occurrence = start.time() == first.time() && repeat.selects(first.date(), start.date());
+                is_occurrence && **start + length > self.local_now()
             };
-            let except = left_out.iter().filter(matters).map(NaiveDate::to_string).collect();
-            windows.push(WindowBody { repeat: Some(Repeat::to_string(&repeat)), except, ..window(first) });
+            let except = left_out.iter().filter(matters).map(|start| start.date().to_string()).collect();
+            windows.push(WindowBody {
+                repeat: Some(Repeat::to_string(&repeat)),
+                except,
+                ..window(first, first + length)
+            });
         }
         single_starts.sort_unstable();
         single_starts.dedup();
-        windows.extend(
-            single_starts.into_iter().filter(|start| left_out.binary_search(&start.date()).is_err()).map(window),
-        );
+        single_starts.retain(|local| left_out.binary_search(local).is_err());
+        windows
+            .extend(single_starts.into_iter().map(|local| window(local, self.zones.end(event, &start, local, length))));
         self.keep_coming(windows, &start)
     }
 
@@ -163,8 +186,8 @@ impl EventReader<'_> {
         end.is_some_and(|end| end + TimeDelta::days(367) < self.local_now())
     }
 
-    /// Returns the days on which a repeating event doesn't take place, or takes place at another time, in order.
-    fn left_out_days(&self, event: &ICalendarComponent, start: &EventTime) -> Result<Vec<NaiveDate>, String> {
+    /// Returns the starts at which a repeating event doesn't take place, or that have moved, in order.
+    fn left_out_starts(&self, event: &ICalendarComponent, start: &EventTime) -> Result<Vec<NaiveDateTime>, String> {
         let mut times = self.zones.times(event, &P::Exdate)?;
         let replacements = self
             .replacements
@@ -173,10 +196,8 @@ impl EventReader<'_> {
         for replacement in replacements.into_iter().flatten() {
             times.extend(self.zones.times(replacement, &P::RecurrenceId)?);
         }
-        let mut days: Vec<NaiveDate> = times.iter().map(|time| time.day_in_series(start)).collect();
-        days.sort_unstable();
-        days.dedup();
-        Ok(days)
+        let starts = BTreeSet::from_iter(times.iter().map(|time| time.in_series(start)));
+        Ok(starts.into_iter().collect())
     }
 
     fn keep_coming(&self, windows: Vec<WindowBody>, start: &EventTime) -> Result<Vec<WindowBody>, String> {

@@ -6,7 +6,7 @@ use calcard::icalendar::{
     ICalendarComponent, ICalendarFrequency, ICalendarProperty as P, ICalendarRecurrenceRule, ICalendarValue,
     ICalendarWeekday,
 };
-use chrono::{Datelike, NaiveDateTime, TimeDelta, Timelike};
+use chrono::{Datelike, NaiveDateTime, NaiveTime, TimeDelta, Timelike};
 use governance::timing::schedule::Repeat;
 use governance::timing::zone::Tz;
 
@@ -37,7 +37,7 @@ pub(super) fn read(
     }
     let mut rule = written_rule(event).ok_or(t!(schedules.rule_unreadable))?.clone();
     if start.is_day {
-        end_on_whole_day(&mut rule);
+        end_on_whole_day(&mut rule, zone);
     }
     let start = start.local;
     drop_week_start(&mut rule);
@@ -56,10 +56,15 @@ pub(super) fn read(
 }
 
 /// Turns an all-day event's `UNTIL` in UTC into a day. Calendars write the first or the last second of that day in
-/// their own zone, which the file doesn't name.
-fn end_on_whole_day(rule: &mut ICalendarRecurrenceRule) {
+/// their own zone, which the file doesn't name. If `zone` doesn't fit, it's taken to be at most 13 hours ahead of UTC.
+fn end_on_whole_day(rule: &mut ICalendarRecurrenceRule, zone: Tz) {
     let Some(time) = rule.until.as_ref().filter(|until| until.tz_hour.is_some()).and_then(to_naive) else { return };
-    let day = time + TimeDelta::hours(if time.second() == 59 { -12 } else { 12 });
+    let is_last_second = i64::from(time.second() == 59);
+    let midnight = time + TimeDelta::seconds(is_last_second);
+    let local = midnight.and_utc().with_timezone(&zone).naive_local();
+    let starting = if local.time() == NaiveTime::MIN { local } else { midnight + TimeDelta::hours(13) };
+
+    let day = starting - TimeDelta::days(is_last_second);
     let (year, month, day) = (day.year().try_into().ok(), day.month().try_into().ok(), day.day().try_into().ok());
     rule.until = Some(PartialDateTime { year, month, day, ..PartialDateTime::default() });
 }

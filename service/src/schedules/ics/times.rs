@@ -49,14 +49,10 @@ pub(super) struct EventTime {
 }
 
 impl EventTime {
-    /// Returns the day of an event's occurrence. For an all-day event, calendars write midnight of their own zone.
-    pub fn day_in_series(&self, start: &Self) -> NaiveDate {
-        if start.is_day { self.written.date() } else { self.local.date() }
-    }
-
-    /// Returns this time, or for a day the time of `start` on that day.
-    pub fn on_day_of(&self, start: &Self) -> NaiveDateTime {
-        if self.is_day { self.local.date().and_time(start.local.time()) } else { self.local }
+    /// Returns the start of the occurrence that this time names. A day stands for the time of `start` on it. For an
+    /// all-day event, calendars write midnight of their own zone.
+    pub fn in_series(&self, start: &Self) -> NaiveDateTime {
+        if start.is_day || self.is_day { self.written.date().and_time(start.local.time()) } else { self.local }
     }
 }
 
@@ -145,6 +141,32 @@ impl<'a> Zones<'a> {
             length if length.is_zero() && start.is_day => Ok(TimeDelta::days(1)),
             length => Ok(length),
         }
+    }
+
+    /// Returns the end of an occurrence that starts at `local`. The days of a `DURATION` follow the clock, but its hours
+    /// are exact, also if the clocks change meanwhile.
+    pub fn end(
+        &self,
+        event: &ICalendarComponent,
+        start: &EventTime,
+        local: NaiveDateTime,
+        length: TimeDelta,
+    ) -> NaiveDateTime {
+        let duration = event.property(&P::Duration).and_then(|entry| entry.values.first());
+        let (Some(ICalendarValue::Duration(duration)), false) =
+            (duration, start.is_day || event.has_property(&P::Dtend))
+        else {
+            return local + length;
+        };
+        let schedule = WrittenZone::Named(self.schedule);
+        let zone = start.zone.unwrap_or(schedule);
+        let days = TimeDelta::weeks(duration.weeks.into()) + TimeDelta::days(duration.days.into());
+
+        let begun = schedule.instant(local);
+        let written = begun.naive_utc() + TimeDelta::seconds(zone.offset_at(begun).into());
+        let end = (zone.instant(written + days) + (length - days)).with_timezone(&self.schedule).naive_local();
+        // Within the hour that occurs twice, the clock can't tell the end from the start.
+        if end > local { end } else { local + length }
     }
 
     /// Checks that an event which repeats in its own zone falls on the same days and at one time in the schedule's.

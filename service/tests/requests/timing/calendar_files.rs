@@ -51,6 +51,7 @@ async fn what_would_be_kept_wrongly_is_refused_with_the_cause() {
         (CalendarFileBody { calendar: "Subject,Start Date".into(), timezone: None }, "isn't a calendar file"),
         (cut_off, "is incomplete"),
         (file(&[]), "has no coming events"),
+        (file(&[&WEEKLY.replace("Freeze", "Gr\u{fffd}n")]), "isn't UTF-8"),
         (file(&[&format!("{WEEKLY}|RRULE:FREQ=HOURLY")]), "“Freeze”"),
         (file(&[&WEEKLY.replace("Europe/Berlin", "Mars/Olympus")]), "`Mars/Olympus` is unknown"),
         (
@@ -102,4 +103,44 @@ async fn line_ends_change_nothing() {
         let other = CalendarFileBody { calendar: clean.calendar.replace("\r\n", line_end), ..clean.clone() };
         assert_eq!(import(other).await, import(clean.clone()).await, "{line_end:?}");
     }
+}
+
+#[tokio::test]
+async fn no_freeze_is_cut_short() {
+    let (world, cast) = world_with_cast().await;
+    let daily = "DTSTART;VALUE=DATE:20271220|RRULE:FREQ=DAILY;UNTIL=";
+    let weekly = "DTSTART:20270104T090000|DURATION:PT1H|RRULE:FREQ=WEEKLY|RDATE:20270111T150000|EXDATE:";
+    let until_christmas = "2027-12-20T00:00 2027-12-21T00:00 FREQ=DAILY;UNTIL=20271225";
+    for (zone, event, expected) in [
+        ("Pacific/Auckland", format!("{daily}20271224T110000Z"), until_christmas),
+        ("Pacific/Auckland", format!("{daily}20271225T105959Z"), until_christmas),
+        ("Europe/Berlin", format!("{daily}20271224T110000Z"), until_christmas),
+        ("Pacific/Pago_Pago", format!("{daily}20271225T110000Z"), until_christmas),
+        (
+            "Europe/Berlin",
+            format!("{weekly}20270111T090000"),
+            "2027-01-04T09:00 2027-01-04T10:00 FREQ=WEEKLY 2027-01-11, 2027-01-11T15:00 2027-01-11T16:00",
+        ),
+        ("Europe/Berlin", format!("{weekly}20270111T150000"), "2027-01-04T09:00 2027-01-04T10:00 FREQ=WEEKLY"),
+        ("Europe/Berlin", "DTSTART:20270326T170000Z|DURATION:PT72H".into(), "2027-03-26T18:00 2027-03-29T19:00"),
+        ("Europe/Berlin", "DTSTART:20270326T180000|DURATION:P3D".into(), "2027-03-26T18:00 2027-03-29T18:00"),
+    ] {
+        let body = CalendarFileBody { timezone: Some(zone.into()), ..file(&[&event]) };
+        let windows = schedules::import(&world.system, &cast.di, body).await.unwrap().windows;
+        let lines = windows.into_iter().map(|window| {
+            let parts = [window.start, window.end].into_iter().chain(window.repeat).chain(window.except);
+            Vec::from_iter(parts).join(" ")
+        });
+        assert_eq!(Vec::from_iter(lines).join(", "), expected, "{zone}: {event}");
+    }
+}
+
+#[tokio::test]
+async fn events_with_the_same_times_count_once() {
+    let (world, cast) = world_with_cast().await;
+    let events =
+        Vec::from_iter((0..210).map(|n| format!("UID:{n}|SUMMARY:Region {n}|DTSTART;VALUE=DATE:2027051{}", n % 10)));
+    let body = file(&Vec::from_iter(events.iter().map(String::as_str)));
+    let imported = schedules::import(&world.system, &cast.di, body).await.unwrap();
+    assert_eq!((imported.windows.len(), imported.joined), (10, 200));
 }

@@ -6,6 +6,7 @@
 use crate::support::visible::one_line;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use encoding_rs::{Encoding, UTF_8};
 use serde::{Deserialize, Serialize};
 use sha1::Sha1;
 use sha2::{Digest, Sha256};
@@ -29,7 +30,7 @@ pub struct Commit {
     /// The full hash.
     pub id: String,
     pub title: String,
-    /// The name that the commit states, which Git doesn't prove. For a merge, it's that of the second parent.
+    /// The name that the commit states, which Git doesn't prove. For a merge, it's that of the second parent, unless that is a merge, too.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub author: Option<String>,
     /// A merge's own commits aren't listed.
@@ -65,9 +66,9 @@ impl CommitHistory {
             && let Some(id) = history.next.clone()
             && let Some(raw) = find(&id)
         {
-            // The merge's author only pressed a button.
+            // A merge's author only pressed a button, also when they updated the merged branch.
             let author = match raw.parents.get(1) {
-                Some(merged) => find(merged).and_then(|merged| merged.author),
+                Some(merged) => find(merged).filter(|merged| merged.parents.len() < 2).and_then(|merged| merged.author),
                 None => raw.author.clone(),
             };
             history.commits.push(Commit { id, title: raw.title(), author, is_merge: raw.parents.len() > 1 });
@@ -120,6 +121,14 @@ fn hash(object: &[u8], digits: usize) -> String {
     }
 }
 
+/// Returns the encoding that a commit's header names, or else UTF-8.
+fn stated_encoding(object: &[u8]) -> &'static Encoding {
+    let mut headers = object.split(|byte| *byte == b'\n').take_while(|line| !line.is_empty());
+    let stated = headers.find_map(|line| Encoding::for_label(line.strip_prefix(b"encoding ")?));
+    // The other headers are ASCII, and must stay readable.
+    stated.filter(|encoding| encoding.is_ascii_compatible()).unwrap_or(UTF_8)
+}
+
 struct RawCommit {
     parents: Vec<String>,
     author: Option<String>,
@@ -128,7 +137,7 @@ struct RawCommit {
 
 impl RawCommit {
     fn parse(object: &[u8]) -> Self {
-        let text = String::from_utf8_lossy(object);
+        let (text, _) = stated_encoding(object).decode_without_bom_handling(object);
         let (headers, message) = text.split_once("\n\n").unwrap_or((&text, ""));
         // Git takes parents only from the lines right after the tree.
         let parents = headers.split('\n').skip(1).map_while(|line| line.strip_prefix("parent "));
@@ -142,11 +151,13 @@ impl RawCommit {
         }
     }
 
-    /// Code hosts put a pull request's title below "Merge pull request…".
+    /// GitHub and GitLab put a pull request's title below the first line of their own merges.
     fn title(&self) -> String {
         let mut lines = self.message.lines().filter(|line| !line.trim().is_empty());
         let mut title = lines.next().unwrap_or_default();
-        if self.parents.len() > 1 && title.starts_with("Merge ") {
+        let is_from_github = title.starts_with("Merge pull request #");
+        let is_from_gitlab = title.starts_with("Merge branch ") && self.message.contains("\nSee merge request ");
+        if self.parents.len() > 1 && (is_from_github || is_from_gitlab) {
             // A trailer such as "Signed-off-by:" has an email address, and Git lists conflicts in comments.
             title = lines.next().filter(|line| !line.starts_with('#') && !line.contains("-by: ")).unwrap_or(title);
         }

@@ -98,6 +98,30 @@ async fn merge_without_a_description_keeps_its_own_title() {
 }
 
 #[tokio::test]
+async fn merge_that_lists_its_commits_keeps_its_title_and_an_updated_branch_has_no_author() {
+    let repository = Repository::new().await;
+    repository.deploy_first(release("1.0")).await;
+    repository.shell(
+        "git branch other && git checkout -q -b cart && git commit -q --allow-empty -m Work
+        git checkout -q other && git commit -q --allow-empty -m Other
+        git checkout -q cart && git merge -q -m 'Update branch' other
+        git checkout -q -B trunk other~1 && git merge -q --no-ff --log -m 'Merge branch cart' cart",
+    );
+    let request = repository.open(2, release("1.1")).await;
+    let commits = repository.scene.context(&request).await.commits.unwrap().items;
+    assert_eq!((commits[0].title.as_str(), &commits[0].author), ("Merge branch cart", &None));
+}
+
+#[tokio::test]
+async fn title_is_read_in_the_encoding_of_its_commit() {
+    let repository = Repository::new().await;
+    repository.deploy_first(release("1.0")).await;
+    repository.shell(r"printf 'Gr\366\337e' | git -c i18n.commitEncoding=ISO-8859-1 commit -q --allow-empty -F -");
+    let request = repository.open(2, release("1.1")).await;
+    assert_eq!(repository.titles(&request).await.unwrap(), ["Größe"]);
+}
+
+#[tokio::test]
 async fn dropped_edited_or_foreign_object_gives_no_list_and_refuses_nothing() {
     let repository = Repository::new().await;
     repository.deploy_first(release("1.0")).await;

@@ -250,8 +250,20 @@ fn is_version(value: &str) -> bool {
 fn is_image(value: &str) -> bool {
     let name = value.split_once("@sha256:").filter(|(_, digest)| is_tag(digest)).map_or(value, |(name, _)| name);
     let repository = name.rsplit_once(':').filter(|(_, tag)| is_tag(tag)).map_or(name, |(repository, _)| repository);
+    let path = repository.split_once('/').filter(|(host, _)| is_registry(host)).map_or(repository, |(_, path)| path);
     value.len() <= MAX_IMAGE_BYTES
-        && repository.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"._-/:".contains(&byte))
+        && path.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"._-/:".contains(&byte))
+}
+
+/// Whether a value is a domain or an IPv6 address, with an optional port. Unlike a path, it can have capitals.
+fn is_registry(value: &str) -> bool {
+    let host = value.rsplit_once(':').filter(|(_, port)| is_digits(port, 5)).map_or(value, |(host, _)| host);
+    match host.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')) {
+        Some(address) => address.parse::<std::net::Ipv6Addr>().is_ok(),
+        None => {
+            value.contains(['.', ':']) && host.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".-".contains(&byte))
+        }
+    }
 }
 
 fn is_tag(value: &str) -> bool {

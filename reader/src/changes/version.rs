@@ -84,7 +84,7 @@ impl Version {
         let list = |names: BTreeSet<&str>| summarize_names(names.iter().copied(), names.len() as u64);
         let objects = list(holders.iter().map(|(object, _)| object.name.as_str()).collect());
         let fields = list(holders.iter().filter_map(|(_, field)| field.name.as_deref()).collect());
-        let change = format!("{fields} {}", self.describe());
+        let change = format!("{fields} {}", self.describe(changes));
         SummaryLine {
             text: if objects.is_empty() { change } else { phrases::several_objects(&objects, &change) },
             dangers: Dangers::NONE,
@@ -104,8 +104,8 @@ impl Version {
     /// Returns the headline of a release with this version and `others` further changes.
     pub fn headline(&self, changes: &PayloadChanges, others: usize) -> String {
         let version = match self.changed_images(changes) {
-            Some(names) => format!("{names} {}", self.describe()),
-            None => self.describe(),
+            Some(names) => format!("{names} {}", self.describe(changes)),
+            None => self.describe(changes),
         };
         let headline = if others == 0 { version } else { t!(reader.version_and_others, version, count = others) };
         match others {
@@ -137,9 +137,18 @@ impl Version {
         (has_others && has_names).then(|| summarize_names(changed.iter().map(String::as_str), changed.len() as u64))
     }
 
-    fn describe(&self) -> String {
-        format!("{} → {}", self.0.from, self.0.to)
+    fn describe(&self, changes: &PayloadChanges) -> String {
+        let version = format!("{} → {}", self.0.from, self.0.to);
+        let stays = updated_fields(changes).any(|(_, field)| self.is_in(field) && keeps_digest(field));
+        if stays { t!(reader.same_digest, version) } else { version }
     }
+}
+
+/// Whether an image keeps its digest. Only that is pulled, so a new tag changes nothing.
+fn keeps_digest(field: &FieldChange) -> bool {
+    let Some((old, new)) = old_and_new(field) else { return false };
+    let [old, new] = [old, new].map(|text| ImageReference::parse(text).digest);
+    old.is_some() && old == new
 }
 
 /// Whether the two texts differ only in the values of the chosen fields.

@@ -289,3 +289,56 @@ fn only_a_plan_that_was_read_in_full_and_changes_nothing_is_empty() {
         assert!(!is_empty(other), "{other}");
     }
 }
+
+#[test]
+fn replacement_that_keeps_the_old_object_adds_one_and_forgets_one() {
+    let json = |actions: &str| {
+        let change = format!(r#"{{"actions": {actions}, "before": {{"input": "a"}}, "after": {{"input": "b"}}}}"#);
+        format!(
+            r#"{{"resource_changes": [{{"address": "terraform_data.a", "type": "terraform_data", "change": {change}}}]}}"#
+        )
+    };
+    let text = |sign: &str, totals: &str| {
+        format!(
+            " # terraform_data.a must be replaced, but the existing object will not be destroyed
+ {sign} resource \"terraform_data\" \"a\" {{
+      ~ input = \"a\" -> \"b\" # forces replacement
+    }}
+
+Plan: {totals}.
+"
+        )
+    };
+    for plan in [
+        json(r#"["forget", "create"]"#),
+        json(r#"["create", "forget"]"#),
+        text("./+", "1 to add, 0 to change, 0 to destroy, 1 to forget"),
+        text("+/.", "1 to add, 0 to change, 0 to destroy"),
+        text("+/.", "0 to add, 0 to change, 0 to destroy"),
+    ] {
+        let ChangeSummary { counts, doubt, .. } = summary(TEXT, None, &plan);
+        assert_eq!((counts.add, counts.forget, counts.destroy, doubt), (1, 1, 0, None), "{plan}");
+    }
+}
+
+#[test]
+fn import_by_identity_is_counted() {
+    let plan = "  # terraform_data.a will be updated in-place
+  # (will be imported first)
+  ~ resource \"terraform_data\" \"a\" {
+      ~ input = \"a\" -> \"b\"
+    }
+
+Plan: 1 to import, 0 to add, 1 to change, 0 to destroy.
+";
+    let ChangeSummary { counts, doubt, .. } = summary(TEXT, None, plan);
+    assert_eq!((counts.import, counts.change, doubt), (1, 1, None));
+}
+
+#[test]
+fn plan_in_an_unknown_major_format_is_unclear() {
+    let is_unclear = |version: &str| {
+        summary(JSON, None, &format!(r#"{{"format_version": "{version}", "planned_values": {{}}}}"#)).doubt.is_some()
+    };
+    assert_eq!(["0.2", "1.9", "2.0", "10.0"].map(is_unclear), [false, false, true, true]);
+}

@@ -251,3 +251,35 @@ fn strings_and_lines_are_tracked_through_a_long_migration() {
     let summary = summary(SQL, None, &text);
     assert_eq!((summary.headline.as_str(), summary.lines[0].line.as_str()), ("Destroys 1", "L6002"));
 }
+
+#[test]
+fn known_statement_stays_known_with_if_exists() {
+    let if_exists = [
+        "ALTER INDEX ? orders_day_idx RENAME TO sales_day_idx;",
+        "ALTER TABLE ? a RENAME TO b;",
+        "ALTER TABLE a DROP COLUMN ? b;",
+        "ALTER TABLE a DROP CONSTRAINT ? b;",
+        "ALTER TABLE a RENAME COLUMN ? b TO c;",
+        "ALTER TABLE a MODIFY COLUMN ? b text;",
+        "ALTER VIEW ? a AS SELECT 1;",
+        "ALTER SEQUENCE ? a RESTART;",
+        "DROP INDEX CONCURRENTLY ? a;",
+        "DROP TABLE ? a;",
+        "DROP TRIGGER ? a ON b;",
+    ];
+    let if_not_exists = [
+        "ALTER TABLE a ADD COLUMN ? b int;",
+        "ALTER TABLE a ADD INDEX ? b (c);",
+        "ALTER TYPE a ADD VALUE ? 'b';",
+        "CREATE INDEX CONCURRENTLY ? a ON b (c);",
+        "CREATE MATERIALIZED VIEW ? a AS SELECT 1;",
+        "CREATE TABLE ? a (b int);",
+    ];
+    for (clause, statements) in [("IF EXISTS", &if_exists[..]), ("IF NOT EXISTS", &if_not_exists)] {
+        for statement in statements {
+            let [with, without] = [clause, ""].map(|clause| summary(SQL, None, &statement.replace('?', clause)));
+            assert_eq!(verdict(&with), verdict(&without), "{statement}");
+        }
+    }
+    assert_eq!(verdict(&summary(SQL, None, &if_exists[0].replace('?', "IF EXISTS"))), "");
+}

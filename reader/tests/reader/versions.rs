@@ -217,3 +217,23 @@ fn a_checksum_annotation_is_an_ordinary_change() {
     let values = |hash: &str| format!("settings:\n  checksum/secret: {}\n", hash.repeat(16));
     assert!(summary(YAML, Some(&values("8f3a")), &values("77b1")).dangers.contains(Danger::Secret));
 }
+
+#[test]
+fn a_new_tag_on_the_same_digest_says_that_the_image_stays() {
+    let pinned = |version: &str, digit: &str| {
+        chart(version).replace(&format!("shop:{version}"), &format!("shop:{version}@sha256:{}", digit.repeat(64)))
+    };
+    let headline = |digit| compare(&pinned("1.0.0", "a"), &pinned("1.1.0", digit)).summary.headline;
+    assert_eq!(headline("a"), format!("1.0.0 → 1.1.0, but the digest is the same, so the old image stays. {PROMISE}."));
+    assert_eq!(headline("b"), format!("1.0.0 → 1.1.0. {PROMISE}."));
+}
+
+#[test]
+fn a_registry_can_have_capitals_or_be_an_address() {
+    for registry in ["Acme.azurecr.io", "Registry:5000", "[2001:db8::1]:5000"] {
+        let from = |version: &str| {
+            chart(version).replace(&format!("registry.example/shop:{version}"), &format!("'{registry}/shop:{version}'"))
+        };
+        assert_eq!(compare(&from("1.0.0"), &from("1.1.0")).summary.headline, format!("1.0.0 → 1.1.0. {PROMISE}."));
+    }
+}

@@ -33,7 +33,7 @@ impl<'a> Line<'a> {
 
     pub fn plan_sign(self) -> Option<(usize, PlanSign)> {
         let sign = match split_sign(self.text.trim_start()).0 {
-            "+" => PlanSign::Add,
+            "+" | "./+" | "+/." => PlanSign::Add,
             "~" => PlanSign::Change,
             "-" | "-/+" | "+/-" => PlanSign::Remove,
             _ => return None,
@@ -51,7 +51,9 @@ impl<'a> Line<'a> {
 /// Splits "~ size = 1 -> 2" into its sign, which can be empty, and the rest.
 pub(super) fn split_sign(text: &str) -> (&str, &str) {
     match text.split_once(' ') {
-        Some((sign @ ("+" | "-" | "~" | "-/+" | "+/-" | "<=" | "."), rest)) => (sign, rest.trim_start()),
+        Some((sign @ ("+" | "-" | "~" | "-/+" | "+/-" | "<=" | "." | "./+" | "+/."), rest)) => {
+            (sign, rest.trim_start())
+        }
         _ => (&text[..0], text),
     }
 }

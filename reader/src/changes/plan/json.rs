@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use super::super::model::{ChangeAction, ObjectChange, PayloadChanges, short_name};
 use super::super::secrets;
 use super::super::tree::{COMPUTED, Node, Value, position};
-use super::{add_output, add_resource};
+use super::{add_output, add_resource, add_successor};
 use governance::payloads::change_summary::PayloadFormat;
 
 /// A shorter sensitive value isn't looked for elsewhere in the plan, because it could be there by chance.
@@ -25,7 +25,10 @@ pub fn read_json(plan: &mut Node<'_>, changes: &mut PayloadChanges) {
     }
     mark_secrets(plan);
     let has_items = |key: &str| plan.get(key).is_some_and(|list| !list.items().is_empty());
-    if plan.text_of("errored") == Some("true") {
+    let major_version = plan.text_of("format_version").and_then(|version| version.split('.').next());
+    if !matches!(major_version, None | Some("0" | "1")) {
+        changes.add_first_note(t!(reader.plan_format_unknown));
+    } else if plan.text_of("errored") == Some("true") {
         changes.add_first_note(t!(reader.plan_failed));
     } else if has_items("deferred_changes") || has_items("action_invocations") {
         changes.add_note(t!(reader.plan_incomplete).to_owned());
@@ -56,7 +59,7 @@ fn read_resource(resource: &Node<'_>, changes: &mut PayloadChanges) {
         ["update"] => ChangeAction::Update,
         ["delete"] => ChangeAction::Destroy,
         ["delete", "create"] | ["create", "delete"] => ChangeAction::Replace,
-        ["forget"] => ChangeAction::Forget,
+        ["forget"] | ["forget", "create"] | ["create", "forget"] => ChangeAction::Forget,
         ["no-op"] if is_imported => ChangeAction::Import,
         ["no-op"] if moved_from.is_some() => ChangeAction::Move,
         ["no-op" | "read"] => return,
@@ -72,7 +75,11 @@ fn read_resource(resource: &Node<'_>, changes: &mut PayloadChanges) {
     let forced_by = paths.iter().filter_map(last_key).collect();
     let object = ObjectChange { forced_by, moved_from, is_imported, ..ObjectChange::new(address, action, line) };
     let values = |key: &str| change.get(key).filter(|values| !values.is_null());
-    add_resource(object, resource.text_of("type").unwrap_or_default(), values("before"), values("after"), changes);
+    let resource_type = resource.text_of("type").unwrap_or_default();
+    add_resource(object, resource_type, values("before"), values("after"), changes);
+    if action == ChangeAction::Forget && actions(change).contains(&"create") {
+        add_successor(address, resource.line, resource_type, values("after"), changes);
+    }
 }
 
 /// Puts a placeholder into `after` for each value that `after_unknown` marks. They would otherwise look removed.

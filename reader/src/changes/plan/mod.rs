@@ -51,6 +51,11 @@ fn add_resource(
     changes.add_object(object);
 }
 
+/// Adds the new object of a replacement that forgets the old one.
+fn add_successor(name: &str, line: usize, resource_type: &str, new: Option<&Node<'_>>, changes: &mut PayloadChanges) {
+    add_resource(ObjectChange::new(name, ChangeAction::Create, changes.line(line)), resource_type, None, new, changes);
+}
+
 /// Adds a changed output by its name alone, because its value can be a secret.
 fn add_output(name: &str, line: usize, changes: &mut PayloadChanges) {
     let name = t!(reader.output, name = short_name(name));

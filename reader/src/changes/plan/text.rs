@@ -3,7 +3,7 @@
 use super::super::model::{ChangeAction, ObjectChange, PayloadChanges, PlanSign, short_name};
 use super::super::secrets;
 use super::attributes::{Attributes, Line, read_attributes, split_sign};
-use super::{add_output, add_resource, terragrunt};
+use super::{add_output, add_resource, add_successor, terragrunt};
 use governance::payloads::change_summary::{ChangeCounts, PayloadFormat};
 use governance::payloads::danger::{Danger, Dangers};
 use governance::payloads::payload::quoted_string_end;
@@ -156,6 +156,7 @@ pub(super) fn read_lines<'a>(
     let (mut heading, mut message) = (None::<Heading<'_>>, Message::None);
     let (mut totals, mut has_end, mut first_unknown) = (ChangeCounts::default(), false, None);
     let mut has_failed = false;
+    let mut successors = 0;
     while let Some(line) = lines.next() {
         has_failed |= is_failure(line.text);
         let (sign, rest) = split_sign(line.text.trim_start());
@@ -169,6 +170,7 @@ pub(super) fn read_lines<'a>(
             changes.signs.insert(heading.line, PlanSign::Heading);
             changes.signs.extend(line.plan_sign());
             let attributes = read_attributes(&mut lines, rest.ends_with('{').then_some(line.number), changes);
+            successors += usize::from(sign == "+/.");
             read_resource(&heading, unit, sign, resource_type, attributes, text, changes);
         } else if line.text == "Changes to Outputs:" {
             let Attributes { old, new, .. } = read_attributes(&mut lines, None, changes).with_secrets(text, changes);
@@ -201,6 +203,10 @@ pub(super) fn read_lines<'a>(
     if let (Some(line), false) = (first_unknown, has_failed) {
         changes.add_note(t!(reader.not_in_plan, line));
     }
+    // Terraform's totals can leave out the replacements that forget the old object.
+    if totals.add.saturating_add(successors) == changes.counts.add {
+        totals.add = changes.counts.add;
+    }
     check_totals(totals, has_end, changes);
     if has_failed {
         changes.add_first_note(t!(reader.plan_failed));
@@ -212,7 +218,7 @@ pub(super) fn read_lines<'a>(
 fn read_comment<'a>(comment: &'a str, line: usize, heading: &mut Option<Heading<'a>>) {
     match heading {
         Some(heading) if comment.starts_with('(') || comment.starts_with("Warning:") => {
-            heading.is_imported |= comment.starts_with("(imported from ");
+            heading.is_imported |= comment.starts_with("(imported from ") || comment == "(will be imported first)";
             let moved_from = comment.strip_prefix("(moved from ").and_then(|rest| rest.strip_suffix(')'));
             heading.moved_from = heading.moved_from.or(moved_from);
         }
@@ -249,7 +255,7 @@ fn read_resource(
         "~" => ChangeAction::Update,
         "-" => ChangeAction::Destroy,
         "-/+" | "+/-" => ChangeAction::Replace,
-        "." => ChangeAction::Forget,
+        "." | "./+" | "+/." => ChangeAction::Forget,
         "" if heading.is_imported => ChangeAction::Import,
         "" if heading.moved_from.is_some() => ChangeAction::Move,
         _ => return changes.add_note(t!(reader.unreadable, line = heading.line, reason = t!(reader.unknown_action))),
@@ -264,6 +270,9 @@ fn read_resource(
         Some(&new),
         changes,
     );
+    if matches!(sign, "./+" | "+/.") {
+        add_successor(&name, heading.line, resource_type, Some(&new), changes);
+    }
 }
 
 impl Attributes<'_> {

@@ -6,6 +6,13 @@ use super::tokens::{Dialect, Token, TokenKind};
 /// The value of a `DEFAULT … FOR` has at most this many tokens.
 const MAX_DEFAULT_TOKENS: usize = 24;
 
+/// The words that `IF EXISTS` or `IF NOT EXISTS` can follow.
+#[rustfmt::skip]
+const OBJECT_KINDS: &[&str] = &[
+    "change", "column", "concurrently", "constraint", "database", "domain", "extension", "function", "index", "key", "modify",
+    "partition", "policy", "procedure", "role", "schema", "sequence", "table", "trigger", "type", "user", "value", "view",
+];
+
 /// The number of tokens to leave out, and the words to put in their place. With no tokens, the words are inserted.
 type Respelling = (usize, &'static [&'static str]);
 
@@ -26,6 +33,15 @@ impl Speller {
         let (rest, previous) = (Statement(&tokens[index..]), index.checked_sub(1));
         let is = |offset: usize, words: &[&str]| rest.is_at(Some(offset), words);
         let follows = |words: &[&str]| Statement(tokens).is_at(previous, words);
+        // The grammar has `IF EXISTS` only for some statements. With a parenthesis, it starts a condition.
+        if is(0, &["if"]) && follows(OBJECT_KINDS) {
+            let length = if is(1, &["not"]) { 3 } else { 2 };
+            // A column that may exist already can have another type.
+            let is_new_column = length == 3 && follows(&["column"]);
+            if is(length - 1, &["exists"]) && !is(length, &["("]) && !is_new_column {
+                return Some((length, &[]));
+            }
+        }
         match self.dialect {
             Dialect::PostgreSql if is(0, &["concurrently"]) && follows(&["index"]) => return Some((1, &[])),
             Dialect::PostgreSql if is(0, &["strict"]) && follows(&["into"]) => return Some((1, &[])),

@@ -28,7 +28,7 @@ pub fn shorten(full_name: &str) -> String {
 /// Returns select options for the actions that match `filter`, grouped by category and labelled with their risk.
 pub fn choices(filter: impl Fn(&Definition) -> bool) -> Vec<Choice> {
     let choice = |definition: &Definition| {
-        let label = t!(own_actions.choice, name = definition.name, risk = definition.risk.word());
+        let label = t!(own_actions.choice, name = definition.name, risk = definition.risk.into_str());
         Choice::new(definition.action.key(), label).group(group_heading(definition))
     };
     known().all().filter(|definition| filter(definition)).map(choice).collect()
@@ -60,7 +60,7 @@ pub fn targets_label(targets: &[Scope]) -> String {
     if targets.len() == Scope::ALL.len() {
         return t!(own_actions.any_target).to_owned();
     }
-    let words: Vec<&str> = targets.iter().map(|target| target.word()).collect();
+    let words: Vec<&str> = targets.iter().map(|target| target.into_str()).collect();
     capital(&words.join(", "))
 }
 

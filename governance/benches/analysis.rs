@@ -145,7 +145,7 @@ fn main() {
     };
     let compared = |old: &Policy, new: &Policy, places: &[Place]| {
         let change: Change = compare(&old.template, &new.template, places, &facts, noon()).change();
-        change.word().to_owned()
+        change.into_str().to_owned()
     };
     let (two, three) = (policy(1, quorum(2, 2, &[1], &[1]), None), policy(2, quorum(3, 2, &[1], &[1]), None));
     report("an edit of a number, bound once", 10, &|| compared(&two, &three, &[Place::Organization]));
@@ -162,7 +162,7 @@ fn main() {
     report("findings over 50 policies with 200 own actions", 3, &|| findings(&custom_facts, noon()).len().to_string());
     let (some, others) = (&custom_facts.policies.policies[0].template, &custom_facts.policies.policies[2].template);
     report("an edit that changes which of them it protects", 5, &|| {
-        compare(some, others, &[Place::Organization], &custom_facts, noon()).change().word().to_owned()
+        compare(some, others, &[Place::Organization], &custom_facts, noon()).change().into_str().to_owned()
     });
     let body = PolicyBody::from_template(some, &custom_facts.roster);
     report("a look at a draft that names half of them", 10, &|| {

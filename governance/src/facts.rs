@@ -8,12 +8,14 @@ use crate::support::shared::Shared;
 use crate::timing::zone::Tz;
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
-use std::str::FromStr;
 
 /// The handling of older pending requests with the same action and target.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, strum::EnumString, strum::IntoStaticStr,
+)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum Superseding {
     /// Older requests stay open. Approving one needs a confirmation.
     #[default]
@@ -24,21 +26,6 @@ pub enum Superseding {
 
 impl Superseding {
     pub const ALL: [Self; 2] = [Self::Mark, Self::Cancel];
-
-    /// Returns the serialized name.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Mark => "mark",
-            Self::Cancel => "cancel",
-        }
-    }
-}
-
-impl FromStr for Superseding {
-    type Err = ();
-    fn from_str(text: &str) -> Result<Self, ()> {
-        Self::ALL.into_iter().find(|superseding| superseding.word() == text).ok_or(())
-    }
 }
 
 /// An organization's settings that decisions depend on.

@@ -39,11 +39,11 @@ fn print_actions(actions: &[ActionView], out: &mut dyn Write) -> io::Result<()> 
     let widest = actions.iter().map(|action| action.key.key().len()).max().unwrap_or_default();
     for ActionView { key, name, risk, targets, .. } in actions {
         let key = format!("{:widest$}", key.key());
-        let targets = targets.iter().map(|target| target.word()).collect::<Vec<_>>().join(", ");
+        let targets = targets.iter().map(|target| target.into_str()).collect::<Vec<_>>().join(", ");
         writeln!(
             out,
             "{BOLD}{key}{BOLD:#}  {name} {DIM}{}{DIM:#}",
-            t!(policies.action_details, risk = risk.word(), targets)
+            t!(policies.action_details, risk = risk.into_str(), targets)
         )?;
     }
     Ok(())

@@ -173,7 +173,7 @@ pub fn describe_state(request: &RequestView) -> String {
         }
         (StateName::Expired, _) => t!(requests.expired, number),
         (StateName::Pending, _) => t!(requests.is_pending, number),
-        (state, _) => t!(requests.is_in_state, number, state = state.word()),
+        (state, _) => t!(requests.is_in_state, number, state = state.into_str()),
     }
 }
 

@@ -151,7 +151,7 @@ fn print_source(request: &RequestWithContext, out: &mut dyn Write) -> io::Result
     for run in &context.runs_elsewhere {
         lines.push(t!(
             requests.ran_elsewhere,
-            state = run.state.word(),
+            state = run.state.into_str(),
             environment = run.environment,
             number = run.number
         ));
@@ -207,7 +207,11 @@ fn print_execution(
         return writeln!(out, "  {}", t!(requests.executor_will_run, owner = of, host));
     };
     let Some(description) = describe_execution(request) else {
-        return writeln!(out, "  {}", t!(requests.executor_state, owner = of, host, state = execution.state.word()));
+        return writeln!(
+            out,
+            "  {}",
+            t!(requests.executor_state, owner = of, host, state = execution.state.into_str())
+        );
     };
     writeln!(out, "  {}", t!(requests.executor, owner = of, host))?;
     let left = execution.next_attempt_at.zip(now).and_then(|(next, now)| (next - now).to_std().ok());
@@ -250,7 +254,7 @@ fn print_heading(request: &RequestView, out: &mut dyn Write) -> io::Result<()> {
     writeln!(
         out,
         "{}",
-        t!(requests.heading, BOLD, number, action, target, colour, state = word, DIM, risk = risk.word(), stale)
+        t!(requests.heading, BOLD, number, action, target, colour, state = word, DIM, risk = risk.into_str(), stale)
     )
 }
 
@@ -296,7 +300,7 @@ fn print_review(review: &ReviewView, uncounted: Option<String>, out: &mut dyn Wr
 }
 
 pub(super) fn state_word(state: StateName) -> &'static str {
-    if state == StateName::Executing { t!(requests.state_running) } else { state.word() }
+    if state == StateName::Executing { t!(requests.state_running) } else { state.into_str() }
 }
 
 pub(super) fn state_colour(state: StateName) -> Style {

@@ -28,7 +28,7 @@ pub fn poll(
     let needs_short_poll = known.state == StateName::Executing || !known.blocked_by.is_empty();
     let timeout = if needs_short_poll { SHORT_POLL_TIMEOUT } else { LONG_POLL_TIMEOUT };
     let timeout = max_wait.map_or(timeout, |max_wait| max_wait.min(timeout)).as_secs().to_string();
-    let query = [("wait", timeout.as_str()), ("while", known.state.word()), ("reviews", reviews.as_str())];
+    let query = [("wait", timeout.as_str()), ("while", known.state.into_str()), ("reviews", reviews.as_str())];
     let request: RequestWithContext = client.get_with_retry_query(&format!("/requests/{}", known.id), &query, &[])?;
     if request.state == known.state && request.reviews == known.reviews {
         thread::sleep(

@@ -132,7 +132,7 @@ impl RunContext<'_> {
         }
         if let Some(Credential { subject, .. }) = credentials.first() {
             self.progress.log(&t!(run.token_subject, subject = sanitize(subject)));
-            if subject.split(':').next() == Some(ReviewLevel::Unreviewed.key()) {
+            if subject.split(':').next() == Some(ReviewLevel::Unreviewed.into_str()) {
                 self.progress.log(&t!(run.token_unreviewed, YELLOW));
             }
         }

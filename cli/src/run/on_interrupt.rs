@@ -90,7 +90,7 @@ impl RunContext<'_> {
         // The server leaves a cancelled job alone.
         self.job = Default::default();
         if let Some(RequestView { number, url, state, .. }) = self.request.as_deref() {
-            let state_label = if *state == StateName::Pending { t!(run.still_waiting) } else { state.word() };
+            let state_label = if *state == StateName::Pending { t!(run.still_waiting) } else { state.into_str() };
             let message = t!(run.interrupted, number, state = state_label, url);
             self.progress.log(&message);
             self.say_how_to_resume();

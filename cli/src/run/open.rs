@@ -77,7 +77,7 @@ impl RunContext<'_> {
     /// Finds the caller's request in this state that asks for the same as this run.
     fn find_own(&self, state: StateName) -> Option<RequestWithContext> {
         let wanted = &self.args.request;
-        let mut query = vec![("status", state.word()), ("requester", "me")];
+        let mut query = vec![("status", state.into_str()), ("requester", "me")];
         query.extend(wanted.target_filters());
         // Opening reports any failure.
         let found = list_without_approvers(&self.client, &query).ok()?.items;

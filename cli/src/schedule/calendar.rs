@@ -57,7 +57,7 @@ fn print_calendar(calendar: &CalendarView, out: &mut dyn Write) -> io::Result<()
     }
     for request in &calendar.requests {
         let (action, when, state) =
-            (&request.action_name, instant_in_words(request.starts_at, zone), request.state.word());
+            (&request.action_name, instant_in_words(request.starts_at, zone), request.state.into_str());
         lines.push((Some(request.starts_at), t!(schedules.planned, number = request.number, action, state, when)));
     }
     lines.sort_by_key(|(at, _)| *at);

@@ -42,7 +42,7 @@ fn print_schedule(view: &ScheduleView, out: &mut dyn Write) -> io::Result<()> {
         writeln!(
             out,
             "  {DIM}{}{DIM:#}",
-            t!(schedules.bound_to, place = sanitize(&place.name), mode = place.mode.word())
+            t!(schedules.bound_to, place = sanitize(&place.name), mode = place.mode.into_str())
         )?;
     }
     view.warning.iter().try_for_each(|warning| writeln!(out, "  {YELLOW}{warning}{YELLOW:#}"))

@@ -29,9 +29,10 @@ impl Fault {
 }
 
 /// The kind of integrity error.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, strum::IntoStaticStr)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "kebab-case")]
+#[strum(serialize_all = "kebab-case", const_into_str)]
 pub enum FaultKind {
     /// An event, or its stored hash, was changed.
     Edited,
@@ -58,23 +59,6 @@ pub enum FaultKind {
 }
 
 impl FaultKind {
-    /// Returns the stable, machine-readable key.
-    pub const fn key(self) -> &'static str {
-        match self {
-            Self::Edited => "edited",
-            Self::Missing => "missing",
-            Self::Inserted => "inserted",
-            Self::Reordered => "reordered",
-            Self::Cut => "cut",
-            Self::ForgedCheckpoint => "forged-checkpoint",
-            Self::ForgedErasure => "forged-erasure",
-            Self::UnknownKey => "unknown-key",
-            Self::CheckpointMismatch => "checkpoint-mismatch",
-            Self::Foreign => "foreign",
-            Self::Unreadable => "unreadable",
-        }
-    }
-
     /// Returns advice on how to investigate the fault.
     pub const fn advice(self) -> &'static str {
         match self {
@@ -102,7 +86,7 @@ impl FaultKind {
 
 impl fmt::Display for FaultKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.key())
+        f.write_str(self.into_str())
     }
 }
 

@@ -69,7 +69,7 @@ pub(crate) fn check_for_preview(
         reminders: body.reminders.clone().filter(|_| !has_invalid_reminders),
         name: "draft".to_owned(),
         description: String::new(),
-        scope: Scope::Organization.word().to_owned(),
+        scope: Scope::Organization.into_str().to_owned(),
         ..body.clone()
     };
     (previewable.check_for_save(roster, actions).ok(), problems)

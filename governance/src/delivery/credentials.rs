@@ -14,9 +14,10 @@ const MAX_AUDIENCES: usize = 5;
 const MAX_AUDIENCE_CHARS: usize = 255;
 
 /// The first part of a token's subject.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, strum::IntoStaticStr)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum ReviewLevel {
     /// An enforced policy counted an approval by someone other than the requester.
     Approved,
@@ -28,28 +29,18 @@ pub enum ReviewLevel {
 }
 
 impl ReviewLevel {
-    pub const fn key(self) -> &'static str {
-        match self {
-            Self::Approved => "approved",
-            Self::BreakGlass => "break_glass",
-            Self::Unreviewed => "unreviewed",
-            Self::PersonApproved => "person_approved",
-            Self::PersonBreakGlass => "person_break_glass",
-        }
-    }
-
     pub const fn is_for_person(self) -> bool {
         matches!(self, Self::PersonApproved | Self::PersonBreakGlass)
     }
 
     /// Like [`Self::subject`], for people. One trust serves all of them, because the policy decides who gets in.
     pub fn subject_for_people(self, target: Uuid, action: Action) -> String {
-        format!("{}:{target}:people:{}", self.key(), action.key())
+        format!("{}:{target}:people:{}", self.into_str(), action.key())
     }
 
     /// Returns a token's subject. Other systems store it in their trust, so its format must never change.
     pub fn subject(self, target: Uuid, account: MemberId, action: Action) -> String {
-        format!("{}:{target}:{account}:{}", self.key(), action.key())
+        format!("{}:{target}:{account}:{}", self.into_str(), action.key())
     }
 }
 

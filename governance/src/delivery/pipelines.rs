@@ -63,7 +63,7 @@ impl CodeHost {
 
     /// Returns the identities of the person who started a job, most reliable first.
     fn starter_identities(self, claims: &JobClaims) -> Vec<String> {
-        let at = |name: &Option<String>| name.as_ref().map(|name| format!("{}:{name}", self.word()));
+        let at = |name: &Option<String>| name.as_ref().map(|name| format!("{}:{name}", self.into_str()));
         let names = match self {
             Self::GitHub if claims.is_rerun_by_another() => [None, None],
             Self::GitHub => [at(&claims.actor), None],

@@ -3,12 +3,25 @@
 use super::{Actor, Event, EventKind};
 use crate::support::state::StateName;
 use serde::{Deserialize, Serialize};
-use std::str::FromStr;
 
 /// A kind of notification. Members choose which kinds they get.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Serialize,
+    Deserialize,
+    strum::EnumString,
+    strum::IntoStaticStr,
+)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum NotificationKind {
     /// A request needs the member's approval.
     Waiting,
@@ -28,18 +41,6 @@ impl NotificationKind {
     /// All kinds, in display order.
     pub const ALL: [Self; 6] =
         [Self::Waiting, Self::Escalated, Self::Decided, Self::Lapsed, Self::Expiring, Self::Commented];
-
-    /// Returns the stable, machine-readable key.
-    pub const fn key(self) -> &'static str {
-        match self {
-            Self::Waiting => "waiting",
-            Self::Escalated => "escalated",
-            Self::Decided => "decided",
-            Self::Lapsed => "lapsed",
-            Self::Expiring => "expiring",
-            Self::Commented => "commented",
-        }
-    }
 
     pub const fn title(self) -> &'static str {
         match self {
@@ -90,12 +91,5 @@ impl NotificationKind {
             EventKind::RequestEscalated => Some(Self::Escalated),
             _ => None,
         }
-    }
-}
-
-impl FromStr for NotificationKind {
-    type Err = ();
-    fn from_str(text: &str) -> Result<Self, ()> {
-        Self::ALL.into_iter().find(|kind| kind.key() == text).ok_or(())
     }
 }

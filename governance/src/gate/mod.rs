@@ -26,9 +26,10 @@ use crate::timing::options::RequestOptions;
 use serde::{Deserialize, Serialize};
 
 /// The decision for a new request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, strum::IntoStaticStr)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum Gate {
     /// No enforced policy applies.
     Allowed,
@@ -38,18 +39,6 @@ pub enum Gate {
     Bypassed,
     /// Violations block the request. It isn't opened.
     Blocked,
-}
-
-impl Gate {
-    /// Returns the serialized name.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Allowed => "allowed",
-            Self::Pending => "pending",
-            Self::Bypassed => "bypassed",
-            Self::Blocked => "blocked",
-        }
-    }
 }
 
 /// The gate's decision, with its reasons.

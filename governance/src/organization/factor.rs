@@ -4,12 +4,14 @@ use crate::Timestamp;
 use crate::refusal::Refusal;
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
-use std::str::FromStr;
 
 /// A second factor that proves someone's identity in addition to a password.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, strum::EnumString, strum::IntoStaticStr,
+)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum Factor {
     /// A passkey or a security key.
     Passkey,
@@ -18,27 +20,12 @@ pub enum Factor {
 }
 
 impl Factor {
-    /// Returns the serialized name.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Passkey => "passkey",
-            Self::Code => "code",
-        }
-    }
-
     /// Returns the display name: "passkey", "authenticator app".
     pub const fn name(self) -> &'static str {
         match self {
             Self::Passkey => t!(people.passkey),
             Self::Code => t!(people.authenticator_app),
         }
-    }
-}
-
-impl FromStr for Factor {
-    type Err = ();
-    fn from_str(text: &str) -> Result<Self, ()> {
-        [Self::Passkey, Self::Code].into_iter().find(|factor| factor.word() == text).ok_or(())
     }
 }
 

@@ -301,7 +301,7 @@ impl Resources {
         let name = &definition.name;
         let [kind] = *definition.targets else {
             if !definition.targets.iter().any(|kind| self.matches_kind(*kind, target)) {
-                let kinds: Vec<&str> = definition.targets.iter().map(|kind| kind.word()).collect();
+                let kinds: Vec<&str> = definition.targets.iter().map(|kind| kind.into_str()).collect();
                 errors.add("target", t!(resources.needs_one_of, action = name, targets = kinds.join(", ")));
             }
             return;

@@ -8,9 +8,10 @@ use std::ops::{BitAnd, BitOr, BitOrAssign};
 use std::str::FromStr;
 
 /// A kind of danger in a change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, strum::IntoStaticStr)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum Danger {
     /// Something is deleted, replaced, emptied or scaled to zero.
     Destroy,
@@ -25,16 +26,6 @@ pub enum Danger {
 impl Danger {
     /// All kinds, in the order in which summaries list them.
     pub const ALL: [Self; 4] = [Self::Destroy, Self::Privilege, Self::Exposure, Self::Secret];
-
-    /// Returns the serialized name.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Destroy => "destroy",
-            Self::Privilege => "privilege",
-            Self::Exposure => "exposure",
-            Self::Secret => "secret",
-        }
-    }
 
     pub const fn title(self) -> &'static str {
         match self {
@@ -70,7 +61,7 @@ impl FromStr for Danger {
     /// A message that lists the valid names.
     type Err = String;
     fn from_str(text: &str) -> Result<Self, String> {
-        let found = Self::ALL.into_iter().find(|danger| danger.word().eq_ignore_ascii_case(text.trim()));
+        let found = Self::ALL.into_iter().find(|danger| danger.into_str().eq_ignore_ascii_case(text.trim()));
         found.ok_or_else(|| t!(dangers.unknown, text = crate::support::visible::one_line(text, 40)))
     }
 }
@@ -112,7 +103,7 @@ impl Dangers {
 
     /// Returns the serialized names.
     pub fn words(self) -> Vec<String> {
-        self.iter().map(|danger| danger.word().to_owned()).collect()
+        self.iter().map(|danger| danger.into_str().to_owned()).collect()
     }
 
     /// Returns a phrase such as "destroys something or affects privileges".

@@ -17,8 +17,9 @@ use std::collections::BTreeSet;
 use std::str::FromStr;
 
 /// A day of the week, in local time.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, strum::IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum Weekday {
     Monday,
     Tuesday,
@@ -33,19 +34,6 @@ impl Weekday {
     /// All days, starting with Monday.
     pub const ALL: [Self; 7] =
         [Self::Monday, Self::Tuesday, Self::Wednesday, Self::Thursday, Self::Friday, Self::Saturday, Self::Sunday];
-
-    /// Returns the full lowercase name.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Monday => "monday",
-            Self::Tuesday => "tuesday",
-            Self::Wednesday => "wednesday",
-            Self::Thursday => "thursday",
-            Self::Friday => "friday",
-            Self::Saturday => "saturday",
-            Self::Sunday => "sunday",
-        }
-    }
 
     /// Returns the full display name.
     pub const fn title(self) -> &'static str {
@@ -85,7 +73,7 @@ impl FromStr for Weekday {
     /// Parses a full or three-letter name, ignoring case.
     fn from_str(text: &str) -> Result<Self, ()> {
         let text = lower(text.trim());
-        Self::ALL.into_iter().find(|day| day.word() == text || day.word()[..3] == text).ok_or(())
+        Self::ALL.into_iter().find(|day| day.into_str() == text || day.into_str()[..3] == text).ok_or(())
     }
 }
 
@@ -193,9 +181,10 @@ pub struct Conditions {
 }
 
 /// A policy's handling of a request from a job that no known member started.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, strum::IntoStaticStr)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "kebab-case")]
+#[strum(serialize_all = "kebab-case", const_into_str)]
 pub enum UnknownTrigger {
     /// The request is refused.
     Block,
@@ -206,15 +195,6 @@ pub enum UnknownTrigger {
 }
 
 impl UnknownTrigger {
-    /// Returns the serialized name.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Block => "block",
-            Self::BlockUnproved => "block-unproved",
-            Self::Allow => "allow",
-        }
-    }
-
     /// Whether `one` is at least as strict as `other`, for every kind of token.
     pub fn covers(one: Option<Self>, other: Option<Self>) -> bool {
         // The default blocks only service accounts.

@@ -96,7 +96,7 @@ pub fn describe_fields(template: &Template, roster: &Roster, known_actions: &Act
             t!(policy.field_description),
             if description.is_empty() { t!(policy.none).to_owned() } else { description.clone() },
         ),
-        (t!(policy.field_scope), capital(scope.word())),
+        (t!(policy.field_scope), capital(scope.into_str())),
         (
             t!(policy.field_actions),
             join_or_placeholder(

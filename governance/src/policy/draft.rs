@@ -257,7 +257,7 @@ impl PolicyBody {
         Self {
             name: template.name.clone(),
             description: template.description.clone(),
-            scope: template.scope.word().to_owned(),
+            scope: template.scope.into_str().to_owned(),
             actions: action_keys(&template.actions),
             except_actions: template.actions.is_empty().then(|| action_keys(&template.except_actions)),
             approvers: template.approvers.as_ref().map(|approvers| ApproversBody {
@@ -275,7 +275,7 @@ impl PolicyBody {
             conditions: ConditionsBody {
                 environments: environments.iter().cloned().collect(),
                 labels: labels.to_input(),
-                weekdays: weekdays.iter().map(|day| day.word().to_owned()).collect(),
+                weekdays: weekdays.iter().map(|day| day.into_str().to_owned()).collect(),
                 start_hour: hours.map(|hours| hours.start().into()),
                 end_hour: hours.map(|hours| hours.end().into()),
                 timezone: timezone.map(|zone| zone.name().to_owned()),
@@ -285,7 +285,7 @@ impl PolicyBody {
                 },
                 changes: changes.words(),
                 require_reason: *require_reason,
-                unknown_trigger: unknown_trigger.map(|asked| asked.word().to_owned()),
+                unknown_trigger: unknown_trigger.map(|asked| asked.into_str().to_owned()),
                 during: during.clone(),
                 require_ticket: require_ticket.clone(),
             },

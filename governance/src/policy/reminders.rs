@@ -29,31 +29,28 @@ pub struct Escalation {
 }
 
 /// A reminder or an escalation. Each happens at most once per request and policy version.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Serialize,
+    Deserialize,
+    strum::EnumString,
+    strum::IntoStaticStr,
+)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum Stage {
     /// Sends another notification to everyone who can still approve.
     Reminder,
     /// Notifies a team.
     Escalation,
-}
-
-impl Stage {
-    /// Returns the stable, machine-readable key.
-    pub const fn key(self) -> &'static str {
-        match self {
-            Self::Reminder => "reminder",
-            Self::Escalation => "escalation",
-        }
-    }
-}
-
-impl std::str::FromStr for Stage {
-    type Err = ();
-    fn from_str(text: &str) -> Result<Self, ()> {
-        [Self::Reminder, Self::Escalation].into_iter().find(|stage| stage.key() == text).ok_or(())
-    }
 }
 
 impl Reminders {

@@ -41,7 +41,7 @@ pub(crate) fn differences(
     let places: BTreeSet<Place> = old_bindings.iter().chain(&new_bindings).map(|binding| binding.place).collect();
     for place in places {
         let mode = |bindings: &[ScheduleBinding]| {
-            bindings.iter().find(|binding| binding.place == place).map(|binding| binding.mode.word().to_owned())
+            bindings.iter().find(|binding| binding.place == place).map(|binding| binding.mode.into_str().to_owned())
         };
         add(&t!(schedules.field_binding, place = place.describe(resources)), mode(&old_bindings), mode(&new_bindings));
     }

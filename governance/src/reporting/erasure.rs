@@ -102,7 +102,7 @@ impl Person {
     pub fn collect_former_identities(&mut self, change: &str) {
         let set = |part| {
             let (host, name) = parse_account_change(part)?;
-            CodeHost::ALL.into_iter().find(|at| at.title() == host).map(|at| format!("{}:{name}", at.word()))
+            CodeHost::ALL.into_iter().find(|at| at.title() == host).map(|at| format!("{}:{name}", at.into_str()))
         };
         self.accounts.extend(change.split("; ").filter_map(set));
         self.collect_former_email(change);

@@ -2,12 +2,25 @@
 
 use serde::{Deserialize, Serialize};
 use std::fmt;
-use std::str::FromStr;
 
 /// The kind of resource that a template can be bound to, or that an action can target.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Serialize,
+    Deserialize,
+    strum::EnumString,
+    strum::IntoStaticStr,
+)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum Scope {
     Organization,
     Project,
@@ -19,34 +32,17 @@ impl Scope {
     /// All scopes, widest first.
     pub const ALL: [Self; 4] = [Self::Organization, Self::Project, Self::Cluster, Self::Environment];
 
-    /// Returns the scope's name in lower case.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Organization => "organization",
-            Self::Project => "project",
-            Self::Cluster => "cluster",
-            Self::Environment => "environment",
-        }
-    }
-
     /// Prefixes `name` with the scope, as in "environment api / production". The organization gets no prefix.
     pub fn qualify_name(self, name: &str) -> String {
         match self {
             Self::Organization => name.to_owned(),
-            level => format!("{} {name}", level.word()),
+            level => format!("{} {name}", level.into_str()),
         }
-    }
-}
-
-impl FromStr for Scope {
-    type Err = ();
-    fn from_str(text: &str) -> Result<Self, ()> {
-        Self::ALL.into_iter().find(|scope| scope.word() == text).ok_or(())
     }
 }
 
 impl fmt::Display for Scope {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.word())
+        f.write_str(self.into_str())
     }
 }

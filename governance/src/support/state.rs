@@ -4,7 +4,6 @@ use crate::Timestamp;
 use crate::ids::{ClaimId, MemberId};
 use crate::organization::actor::Actor;
 use serde::{Deserialize, Serialize};
-use std::str::FromStr;
 
 /// The result of access that its requester ended. Stored results are compared with it, so never reword it.
 pub(crate) const ACCESS_ENDED: &str = "The requester ended the access.";
@@ -21,23 +20,13 @@ pub(crate) fn says_access_stopped(detail: &str) -> bool {
 }
 
 /// A reviewer's decision: approve or reject.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, strum::EnumString)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase")]
 pub enum Verdict {
     Approve,
     Reject,
-}
-
-impl FromStr for Verdict {
-    type Err = ();
-    fn from_str(text: &str) -> Result<Self, ()> {
-        match text {
-            "approve" => Ok(Self::Approve),
-            "reject" => Ok(Self::Reject),
-            _ => Err(()),
-        }
-    }
 }
 
 /// The reason why a request is approved.
@@ -142,9 +131,23 @@ impl State {
 }
 
 /// The state of a request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Serialize,
+    Deserialize,
+    strum::EnumString,
+    strum::IntoStaticStr,
+)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str, ascii_case_insensitive)]
 pub enum StateName {
     Pending,
     Approved,
@@ -168,20 +171,6 @@ impl StateName {
         Self::Cancelled,
         Self::Expired,
     ];
-
-    /// Returns the state's name in lower case.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Pending => "pending",
-            Self::Approved => "approved",
-            Self::Executing => "executing",
-            Self::Succeeded => "succeeded",
-            Self::Failed => "failed",
-            Self::Rejected => "rejected",
-            Self::Cancelled => "cancelled",
-            Self::Expired => "expired",
-        }
-    }
 
     /// Returns a phrase to follow the request's name in a sentence, such as "has failed".
     pub const fn phrase(self) -> &'static str {
@@ -208,26 +197,11 @@ impl StateName {
     }
 }
 
-impl FromStr for StateName {
-    type Err = ();
-    fn from_str(text: &str) -> Result<Self, ()> {
-        Self::ALL.into_iter().find(|state| state.word() == text).ok_or(())
-    }
-}
-
 /// The chat app in which a review was submitted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, strum::IntoStaticStr)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum ReviewChannel {
     Slack,
-}
-
-impl ReviewChannel {
-    /// Returns the serialized name.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Slack => "slack",
-        }
-    }
 }

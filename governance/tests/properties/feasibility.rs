@@ -67,7 +67,7 @@ proptest! {
             let possible = |requester, roster: &Roster| oracle::can_be_satisfied(policy, requester, roster);
             let openers = after.members().map(|member| member.id);
             let mut openers = openers.filter(|id| after.has_permission(*id, Permission::RequestsOpen));
-            let enforced = world.facts.policies.bindings_of(policy.id).any(|binding| binding.mode.word() == "enforce");
+            let enforced = world.facts.policies.bindings_of(policy.id).any(|binding| binding.mode.into_str() == "enforce");
             let lost = if possible(None, &after) {
                 openers.any(|id| possible(Some(id), before) && !possible(Some(id), &after))
             } else {

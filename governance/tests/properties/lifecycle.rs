@@ -245,7 +245,7 @@ proptest! {
 /// Checks the generator, since the properties prove nothing about cases that it never produces.
 #[test]
 fn random_histories_reach_every_state_and_refusal() {
-    let states = StateName::ALL.map(StateName::word);
+    let states = StateName::ALL.map(<&str>::from);
     let refusals = [
         "request-not-found",
         "not-eligible",
@@ -280,7 +280,7 @@ fn random_histories_reach_every_state_and_refusal() {
                     seen.insert(refusal.code().to_owned());
                 }
                 StepResult::Applied(outcome, None) => {
-                    seen.insert(outcome.request.state.name().word().to_owned());
+                    seen.insert(outcome.request.state.name().into_str().to_owned());
                     seen.extend(outcome.events().iter().map(|event| event.detail.kind().key().to_owned()));
                 }
             }

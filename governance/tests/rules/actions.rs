@@ -38,7 +38,7 @@ fn built_in_actions_have_the_specified_category_name_description_and_risk() {
 #[test]
 fn each_action_belongs_to_one_of_six_inbox_types() {
     let kinds = Actions::default();
-    let kinds: Vec<_> = kinds.all().map(|definition| definition.kind.word()).collect();
+    let kinds: Vec<_> = kinds.all().map(|definition| definition.kind.into_str()).collect();
     assert_eq!(kinds[..3], ["release", "promotion", "rollback"]);
     assert!(kinds[3..7].iter().all(|kind| *kind == "project"), "{kinds:?}");
     assert!(kinds[7..15].iter().all(|kind| *kind == "cluster"), "{kinds:?}");

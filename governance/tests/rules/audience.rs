@@ -389,10 +389,10 @@ fn notification_describes_the_request_outcome_from_its_event() {
 #[test]
 fn notification_kind_round_trips_through_its_key() {
     for kind in NotificationKind::ALL {
-        assert_eq!(kind.key().parse(), Ok(kind));
-        assert_eq!(serde_json::to_value(kind).unwrap(), kind.key());
+        assert_eq!(kind.into_str().parse(), Ok(kind));
+        assert_eq!(serde_json::to_value(kind).unwrap(), kind.into_str());
     }
-    assert_eq!("all".parse::<NotificationKind>(), Err(()));
+    assert_eq!("all".parse::<NotificationKind>().ok(), None);
 }
 
 #[test]

@@ -158,7 +158,7 @@ fn comment_stored_without_the_changes_requested_flag_round_trips() {
 #[test]
 fn state_names_round_trip_and_five_of_them_are_final() {
     for name in StateName::ALL {
-        assert_eq!(name.word().parse(), Ok(name));
+        assert_eq!(name.into_str().parse(), Ok(name));
     }
     let open: Vec<_> = StateName::ALL.into_iter().filter(|name| !name.is_final()).collect();
     assert_eq!(open, [StateName::Pending, StateName::Approved, StateName::Executing]);

@@ -336,7 +336,7 @@ fn reminders_appear_at_the_end_of_the_policy_sentence() {
 #[test]
 fn stage_round_trips_through_its_key() {
     for stage in [Stage::Reminder, Stage::Escalation] {
-        assert_eq!(stage.key().parse(), Ok(stage));
+        assert_eq!(stage.into_str().parse(), Ok(stage));
     }
-    assert_eq!("nudge".parse::<Stage>(), Err(()));
+    assert_eq!("nudge".parse::<Stage>().ok(), None);
 }

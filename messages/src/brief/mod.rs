@@ -142,7 +142,7 @@ impl RequestBrief {
             (t!(brief.requested_by), self.requester_label()),
             (t!(brief.action), format!("{} ({})", self.action_name, self.action.key())),
             (t!(brief.target), self.target.clone()),
-            (t!(brief.risk), self.risk.word().to_owned()),
+            (t!(brief.risk), self.risk.into_str().to_owned()),
         ];
         if let Some(PayloadBrief::Session(session)) = &self.payload {
             pairs.push((t!(brief.session), session.describe()));

@@ -15,7 +15,7 @@ impl MailPurpose {
     /// Returns the stable key that the outbox stores.
     pub const fn key(self) -> &'static str {
         match self {
-            Self::Notification(kind) => kind.key(),
+            Self::Notification(kind) => kind.into_str(),
             Self::Alert => "alert",
             Self::Test => "test",
         }
@@ -28,8 +28,8 @@ impl MailPurpose {
 }
 
 impl FromStr for MailPurpose {
-    type Err = ();
-    fn from_str(text: &str) -> Result<Self, ()> {
+    type Err = strum::ParseError;
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
         match text {
             "alert" => Ok(Self::Alert),
             "test" => Ok(Self::Test),
@@ -48,6 +48,6 @@ mod tests {
         for purpose in notifications.chain([MailPurpose::Alert, MailPurpose::Test]) {
             assert_eq!(purpose.key().parse(), Ok(purpose));
         }
-        assert_eq!("nothing".parse::<MailPurpose>(), Err(()));
+        assert_eq!("nothing".parse::<MailPurpose>().ok(), None);
     }
 }

@@ -4,9 +4,10 @@ use super::Endpoint;
 use serde::{Deserialize, Serialize};
 
 /// The chat app that receives Slack-format messages. Apps differ in how they read them.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, strum::IntoStaticStr)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum Chat {
     /// Detects the app from the webhook's URL.
     #[default]
@@ -20,15 +21,6 @@ pub enum Chat {
 impl Chat {
     /// All options, in display order.
     pub const ALL: [Self; 3] = [Self::Auto, Self::Slack, Self::RocketChat];
-
-    /// Returns the stable key for APIs.
-    pub const fn key(self) -> &'static str {
-        match self {
-            Self::Auto => "auto",
-            Self::Slack => "slack",
-            Self::RocketChat => "rocketchat",
-        }
-    }
 
     /// Resolves [`Auto`](Self::Auto) to a specific app. Rocket.Chat's URLs end in `/hooks/ID/TOKEN`, and Mattermost's
     /// in `/hooks/ID`.

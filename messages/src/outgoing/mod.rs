@@ -60,9 +60,12 @@ pub use targets::{EventTargets, TargetFilter, TargetNames};
 use serde::{Deserialize, Serialize};
 
 /// The format in which a webhook receives events.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, strum::EnumString, strum::IntoStaticStr,
+)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum Format {
     /// CloudEvents, signed according to Standard Webhooks.
     #[default]
@@ -77,15 +80,6 @@ pub enum Format {
 impl Format {
     /// All formats, in display order.
     pub const ALL: [Self; 3] = [Self::Standard, Self::Slack, Self::Teams];
-
-    /// Returns the stable key for APIs and URLs.
-    pub const fn key(self) -> &'static str {
-        match self {
-            Self::Standard => "standard",
-            Self::Slack => "slack",
-            Self::Teams => "teams",
-        }
-    }
 
     /// Whether the body is a chat message, as opposed to a CloudEvent.
     pub const fn is_chat(self) -> bool {
@@ -109,13 +103,6 @@ impl Format {
             Self::Standard => true,
             Self::Slack | Self::Teams => false,
         }
-    }
-}
-
-impl std::str::FromStr for Format {
-    type Err = ();
-    fn from_str(text: &str) -> Result<Self, ()> {
-        Self::ALL.into_iter().find(|format| format.key() == text).ok_or(())
     }
 }
 

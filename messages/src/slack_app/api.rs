@@ -22,8 +22,9 @@ const DEFAULT_PAUSE: TimeDelta = TimeDelta::minutes(1);
 const MAX_PAUSE: TimeDelta = TimeDelta::days(1);
 
 /// The reason why a member gets no direct messages.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error, strum::IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum Unreachable {
     #[error("{}", t!(slack_app.not_found))]
     Missing,
@@ -32,16 +33,6 @@ pub enum Unreachable {
     Guest,
     #[error("{}", t!(slack_app.deactivated))]
     Deactivated,
-}
-
-impl Unreachable {
-    pub const fn key(self) -> &'static str {
-        match self {
-            Self::Missing => "missing",
-            Self::Guest => "guest",
-            Self::Deactivated => "deactivated",
-        }
-    }
 }
 
 /// A failed call. It displays as a sentence without a full stop.

@@ -7,23 +7,15 @@ use serde_json::{Value, json};
 pub const BOT_SCOPES: [&str; 4] = ["chat:write", "im:write", "users:read", "users:read.email"];
 
 /// The way in which clicks reach the server.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, strum::IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum SlackTransport {
     /// The server opens a WebSocket, so it needs no public address.
     #[default]
     Socket,
     /// Slack posts signed requests to the server.
     Http,
-}
-
-impl SlackTransport {
-    pub const fn key(self) -> &'static str {
-        match self {
-            Self::Socket => "socket",
-            Self::Http => "http",
-        }
-    }
 }
 
 /// Builds the manifest. `request_url` is the server's endpoint for [`SlackTransport::Http`].

@@ -9,7 +9,7 @@ fn possible(media_type: &str, before: Option<&str>, text: &str) -> String {
     let assessment = changes.summary().assessment();
     let applies = |danger: &Danger| assessment.ruling_out(changes.ruled_out()).meets((*danger).into());
     let word =
-        |danger: Danger| format!("{}{}", danger.word(), if assessment.dangers.contains(danger) { "" } else { "?" });
+        |danger: Danger| format!("{}{}", danger.into_str(), if assessment.dangers.contains(danger) { "" } else { "?" });
     Vec::from_iter(Dangers::ALL.iter().filter(applies).map(word)).join(" ")
 }
 

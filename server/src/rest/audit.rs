@@ -147,7 +147,7 @@ async fn download(
     Query(query): Query<EventExportQuery>,
 ) -> Result<Response, Problem> {
     let format =
-        parse_enum_param("format", query.format.as_deref(), &Format::ALL.map(Format::key))?.unwrap_or(Format::Csv);
+        parse_enum_param("format", query.format.as_deref(), &Format::ALL.map(<&str>::from))?.unwrap_or(Format::Csv);
     if query.bom && format != Format::Csv {
         return Err(Problem::invalid_field("bom", t!(problems.only_for_csv)));
     }

@@ -61,7 +61,7 @@ async fn download_report(
     Authenticated(caller): Authenticated,
     Query(query): Query<ReportQuery>,
 ) -> Result<Response, Problem> {
-    let formats = Vec::from_iter(ReportFormat::ALL.iter().map(|format| format.key()));
+    let formats = Vec::from_iter(ReportFormat::ALL.iter().map(|format| format.into_str()));
     let format = parse_enum_param("format", query.format.as_deref(), &formats)?.unwrap_or(ReportFormat::Json);
     if query.bom && format != ReportFormat::Csv {
         return Err(Problem::invalid_field("bom", t!(problems.only_for_csv)));
@@ -80,7 +80,7 @@ async fn download_report(
     if let Some(zone) = zone {
         built.report = built.report.in_zone(zone);
     }
-    let file_name = format!("{}.{}", built.file_stem, format.key());
+    let file_name = format!("{}.{}", built.file_stem, format.into_str());
     let chunks = stream_output(move |out| built.report.write(format, out));
     Ok(file_response(&file_name, format.media_type(), query.bom, chunks))
 }

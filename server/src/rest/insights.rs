@@ -97,7 +97,7 @@ struct Filter {
 }
 
 fn parse_period(text: Option<&str>) -> Result<Period, Problem> {
-    Ok(parse_enum_param("period", text, &Period::ALL.map(Period::word))?.unwrap_or_default())
+    Ok(parse_enum_param("period", text, &Period::ALL.map(<&str>::from))?.unwrap_or_default())
 }
 
 /// Show insights

@@ -168,7 +168,7 @@ async fn list_deliveries(
     Id(id): Id<WebhookId>,
     Query(filter): Query<Filter>,
 ) -> Result<Json<Page<DeliveryView>>, Problem> {
-    let state = parse_enum_param("state", filter.state.as_deref(), &DeliveryState::ALL.map(DeliveryState::key))?;
+    let state = parse_enum_param("state", filter.state.as_deref(), &DeliveryState::ALL.map(<&str>::from))?;
     let seek = parse_pagination(filter.after, filter.limit)?;
     Ok(Json(webhooks::deliveries(&system, &caller, id, state, &seek).await?))
 }

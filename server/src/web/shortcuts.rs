@@ -22,7 +22,7 @@ pub struct ShortcutsForm {
 pub async fn save_setting(cookies: Cookies, Form(form): Form<ShortcutsForm>) -> Redirect {
     let shortcuts = Shortcuts::from_key(&form.shortcuts);
     let max_age = if shortcuts == Shortcuts::default() { Duration::ZERO } else { Duration::days(365) };
-    let cookie = Cookie::build((COOKIE_NAME, shortcuts.key()))
+    let cookie = Cookie::build((COOKIE_NAME, shortcuts.into_str()))
         .path("/")
         .same_site(SameSite::Lax)
         .http_only(true)

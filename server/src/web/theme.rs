@@ -22,8 +22,11 @@ pub struct ThemeForm {
 pub async fn save_setting(cookies: Cookies, Form(form): Form<ThemeForm>) -> Redirect {
     let theme = Theme::from_key(&form.theme);
     let max_age = if theme == Theme::System { Duration::ZERO } else { Duration::days(365) };
-    let cookie =
-        Cookie::build((COOKIE_NAME, theme.key())).path("/").same_site(SameSite::Lax).http_only(true).max_age(max_age);
+    let cookie = Cookie::build((COOKIE_NAME, theme.into_str()))
+        .path("/")
+        .same_site(SameSite::Lax)
+        .http_only(true)
+        .max_age(max_age);
     cookies.add(cookie.into());
     Redirect::to(safe_redirect_path(&form.return_to))
 }

@@ -32,13 +32,13 @@ pub async fn set(system: &System, caller: &Caller, body: &CodeHostNames) -> Resu
     let mut changes = Vec::new();
     for (host, text) in [(CodeHost::GitHub, &body.github), (CodeHost::GitLab, &body.gitlab)] {
         let name = text.as_deref().map(account_name).filter(|name| !name.is_empty());
-        let name = name.map(|name| lower(&required_line(&mut errors, host.word(), name, MAX_USERNAME_CHARS)));
+        let name = name.map(|name| lower(&required_line(&mut errors, host.into_str(), name, MAX_USERNAME_CHARS)));
         if name.as_deref() == roster.name_at(host, caller.member) {
             continue;
         }
         let holder = name.as_deref().and_then(|name| roster.member_at(host, name));
         if let Some(holder) = holder.filter(|holder| holder.active) {
-            errors.add(host.word(), t!(accounts.host_name_taken, name = holder.name));
+            errors.add(host.into_str(), t!(accounts.host_name_taken, name = holder.name));
         }
         changes.push((host, name, holder.map(|holder| holder.id)));
     }

@@ -70,7 +70,7 @@ impl SessionFilter {
 impl FromStr for SessionFilter {
     type Err = ();
     fn from_str(text: &str) -> Result<Self, ()> {
-        Self::NAMED.into_iter().find(|sessions| sessions.key() == text).ok_or(())
+        Self::NAMED.into_iter().find(|sessions| sessions.key().eq_ignore_ascii_case(text)).ok_or(())
     }
 }
 

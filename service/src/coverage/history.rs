@@ -21,7 +21,7 @@ pub async fn history(
     let mut before = seek.parse_cursor()?;
     let (tx, facts) = begin_read(system, caller).await?;
     if !place.exists(&facts.resources) {
-        return Err(Error::NotFound(place.scope().word()));
+        return Err(Error::NotFound(place.scope().into_str()));
     }
 
     let mut items = Vec::new();

@@ -47,7 +47,7 @@ pub struct PlaceBinding {
 pub async fn show(system: &System, caller: &Caller, place: Place) -> Result<PlaceCoverage, Error> {
     let (tx, mut facts) = begin_read(system, caller).await?;
     if !place.exists(&facts.resources) {
-        return Err(Error::NotFound(place.scope().word()));
+        return Err(Error::NotFound(place.scope().into_str()));
     }
     if let Place::Project(_) = place {
         facts = facts::add_deleted_for(&tx, caller.organization, Action::ProjectDelete, facts).await?;

@@ -84,7 +84,7 @@ fn describe_changes(before: &OrganizationView, after: &OrganizationView) -> Vec<
         changes.push(t!(directory.changed_approval_time, before, after));
     }
     if before.superseding != after.superseding {
-        let (before, after) = (before.superseding.word(), after.superseding.word());
+        let (before, after) = (before.superseding.into_str(), after.superseding.into_str());
         changes.push(t!(directory.changed_superseding, before, after));
     }
     if before.require_second_factor != after.require_second_factor {

@@ -183,6 +183,6 @@ fn find_notification<'n>(all: &'n [NotificationRow], mail: &Mail) -> Option<(Not
     let MailPurpose::Notification(kind) = mail.occasion else { return None };
     let request = mail.request?;
     let found =
-        all.iter().find(|notification| notification.request_id == request.0 && notification.kind == kind.key())?;
+        all.iter().find(|notification| notification.request_id == request.0 && notification.kind == kind.into_str())?;
     Some((kind, found))
 }

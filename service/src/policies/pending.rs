@@ -88,7 +88,7 @@ fn describe_change(change: &Change, facts: &Facts, now: Timestamp) -> Option<(Ch
         }
         Change::SetMode { binding, mode } => {
             let Binding { policy, place: at, .. } = *find_binding(*binding)?;
-            of_policy(policy, t!(policies.pending_mode, mode = mode.word(), target = place(policy, at)))
+            of_policy(policy, t!(policies.pending_mode, mode = mode.into_str(), target = place(policy, at)))
         }
         Change::Unbind { binding } => {
             let Binding { policy, place: at, .. } = *find_binding(*binding)?;

@@ -36,7 +36,7 @@ pub async fn reset(system: &System, caller: &Caller, id: Uuid) -> Result<CodeHos
             (t!(subjects.member, name = member.name), EventDetail::MemberChanged { change })
         }
         None => {
-            let change = t!(tokens.reset_id, host = old.host.word(), name = old.name, id = old.host_id);
+            let change = t!(tokens.reset_id, host = old.host.into_str(), name = old.name, id = old.host_id);
             let name = organizations::reference(&tx, caller.organization).await?.name;
             (t!(subjects.organization, name), EventDetail::OrganizationChanged { change })
         }

@@ -48,7 +48,7 @@ pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &Webh
     }
     let chat = settings.chat.unwrap_or(webhook.chat);
     if webhook.chat != chat {
-        changes.push(t!(webhooks.changed_chat, before = webhook.chat.key(), after = chat.key()));
+        changes.push(t!(webhooks.changed_chat, before = webhook.chat.into_str(), after = chat.into_str()));
     }
     (webhook.cdevents, webhook.chat) = (version, chat);
     webhook.name = settings.name;

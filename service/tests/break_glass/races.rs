@@ -51,7 +51,7 @@ async fn concurrent_approvals_of_two_starts_create_one_session() {
         let (first, second) = (ask().await, ask().await);
         let (one, two) = tokio::join!(scene.approve(&scene.cast.cy, first), scene.approve(&scene.cast.bo, second));
         let mut states = [one.state, two.state];
-        states.sort_by_key(|state| state.word());
+        states.sort_by_key(|state| state.into_str());
         assert_eq!(states, [StateName::Failed, StateName::Succeeded]);
         let mine = break_glass::active_sessions(&scene.world.system, &scene.cast.ana).await.unwrap().mine.unwrap();
         scene.revoke(&scene.cast.ana, mine.id).await.unwrap();

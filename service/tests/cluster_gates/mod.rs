@@ -208,7 +208,7 @@ impl GateFixture {
 
     pub async fn result(&self, id: RequestId) -> String {
         let request = self.request(id).await;
-        format!("{}: {}", request.state.word(), request.claim.map(|claim| claim.detail).unwrap_or_default())
+        format!("{}: {}", request.state.into_str(), request.claim.map(|claim| claim.detail).unwrap_or_default())
     }
 
     /// Returns the changes that passed under a request besides its payload.

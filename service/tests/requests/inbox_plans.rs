@@ -114,12 +114,12 @@ async fn no_page_of_the_inbox_scans_a_table_and_no_tab_sorts() {
             let select = |part: &RequestPageSpec| search::select(cast.organization, &criteria, part, noon());
             let backend = tx.get_database_backend();
             let seen = query_plan(&tx, backend.build(&select(&part))).await;
-            assert!(!has_table_scan(&seen), "{criteria:?} by {}: {seen:#?}", order.word());
+            assert!(!has_table_scan(&seen), "{criteria:?} by {}: {seen:#?}", order.into_str());
             let tab = [&waiting, &pending, &decided].contains(&&criteria);
-            assert!(!tab || !has_sort_step(&seen), "{criteria:?} by {}: {seen:#?}", order.word());
+            assert!(!tab || !has_sort_step(&seen), "{criteria:?} by {}: {seen:#?}", order.into_str());
             let after = Some(order.cursor(5_000, governance::Risk::High));
             let seen = query_plan(&tx, backend.build(&select(&RequestPageSpec { after, ..part }))).await;
-            assert!(!has_table_scan(&seen), "the next page of {criteria:?} by {}: {seen:#?}", order.word());
+            assert!(!has_table_scan(&seen), "the next page of {criteria:?} by {}: {seen:#?}", order.into_str());
         }
         // The query for break-glass requests, which are listed first.
         let few = search::select_by_ids(cast.organization, &criteria, &[Uuid::now_v7(), Uuid::now_v7()], noon());
@@ -244,7 +244,7 @@ async fn search_for_rare_text_matches_the_sql_query_on_every_page() {
                     part.after = Some(order.cursor(last.number, last.definition.risk));
                     found.extend(page.iter().map(|request| i64::try_from(request.number).unwrap()));
                 }
-                assert_eq!(found, expected, "{criteria:?} by {} with {counter}", order.word());
+                assert_eq!(found, expected, "{criteria:?} by {} with {counter}", order.into_str());
             }
         }
     }

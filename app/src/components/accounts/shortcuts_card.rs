@@ -14,7 +14,7 @@ pub fn ShortcutsCard(shortcuts: Shortcuts) -> impl IntoView {
             let pressed = if choice == shortcuts { "true" } else { "false" };
             let class = if choice == shortcuts { "border-line-strong bg-hover" } else { "" };
             view! {
-                <Button name="shortcuts" value=choice.key() class attr:aria-pressed=pressed>
+                <Button name="shortcuts" value=choice.into_str() class attr:aria-pressed=pressed>
                     {choice.label()}
                 </Button>
             }

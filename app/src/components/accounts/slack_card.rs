@@ -32,9 +32,9 @@ pub fn SlackCard(own: OwnSlack, me: MemberId, email: String, moment: Moment) -> 
         }),
         reach => Either::Right(view! { <LinkForm gets_messages={reach == Reach::Found} link email /> }),
     };
-    let choices = NotificationKind::ALL.map(|kind| Choice::new(kind.key(), kind.title())).to_vec();
+    let choices = NotificationKind::ALL.map(|kind| Choice::new(kind.into_str(), kind.title())).to_vec();
     let form = FormHandle::new(form::state_for::<SetSlackKinds>());
-    let selected = form.values("inSlack", &Vec::from_iter(kinds.iter().map(|kind| kind.key().to_owned())));
+    let selected = form.values("inSlack", &Vec::from_iter(kinds.iter().map(|kind| kind.into_str().to_owned())));
     view! {
         <Card id="slack" title=t!(slack.account_title) description=t!(slack.account_description, workspace)>
             <div class="grid gap-6">

@@ -19,7 +19,7 @@ pub fn ThemeCard(theme: Theme) -> impl IntoView {
             let pressed = if choice == theme { "true" } else { "false" };
             let class = if choice == theme { "border-line-strong bg-hover" } else { "" };
             view! {
-                <Button name="theme" value=choice.key() icon=choice.glyph() class attr:aria-pressed=pressed>
+                <Button name="theme" value=choice.into_str() icon=choice.glyph() class attr:aria-pressed=pressed>
                     {choice.label()}
                 </Button>
             }

@@ -176,7 +176,7 @@ fn subject_path(event: &EventView) -> Option<String> {
         Some(EventKind::ProjectDeleted | EventKind::EnvironmentDeleted | EventKind::ClusterDeleted)
     );
     let resource = event.resource.filter(|_| !is_deletion)?;
-    Some(format!("/resources/{}/{}", resource.kind.word(), resource.id))
+    Some(format!("/resources/{}/{}", resource.kind.into_str(), resource.id))
 }
 
 fn is_about_action(event: &EventView) -> bool {

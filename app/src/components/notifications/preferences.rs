@@ -31,7 +31,7 @@ pub fn NotificationPreferencesCard(
     let form = FormHandle::new(form::state_for::<SetNotificationPreferences>());
     let choices: Vec<_> = NotificationKind::ALL
         .into_iter()
-        .map(|kind| Choice::new(kind.key(), kind.title()).hint(kind.description()))
+        .map(|kind| Choice::new(kind.into_str(), kind.title()).hint(kind.description()))
         .collect();
     let (selected, by_mail) =
         (form.values("kinds", &kind_keys(&preferences.kinds)), form.values("email", &kind_keys(&preferences.email)));
@@ -109,5 +109,5 @@ fn QuietHoursFields(
 }
 
 fn kind_keys(kinds: &[NotificationKind]) -> Vec<String> {
-    kinds.iter().map(|kind| kind.key().to_owned()).collect()
+    kinds.iter().map(|kind| kind.into_str().to_owned()).collect()
 }

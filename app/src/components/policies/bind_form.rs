@@ -66,13 +66,15 @@ pub fn BindForm(
         (BindFormChoice::Policy { choices, .. }, Scope::Organization) => {
             (hidden("organization", "true".to_owned()), policy_field(choices))
         }
-        (BindFormChoice::Policy { resource, choices }, _) => (hidden(level.word(), resource), policy_field(choices)),
+        (BindFormChoice::Policy { resource, choices }, _) => {
+            (hidden(level.into_str(), resource), policy_field(choices))
+        }
     };
     view! {
         <Form action={form::action::<Bind>()}>
             <ErrorSummary errors=form.problems(&labels) title=t!(bindings.bind_failed) />
             {fixed_field}
-            <input type="hidden" name="level" value=level.word() />
+            <input type="hidden" name="level" value=level.into_str() />
             <input type="hidden" name="next" value=next />
             <IdempotencyKeyInput />
             {chosen}
@@ -88,8 +90,8 @@ pub fn BindForm(
 #[component]
 pub fn BindingFields(form: FormState) -> impl IntoView {
     let choices = vec![
-        Choice::new(Mode::Enforce.word(), t!(bindings.enforce)).hint(t!(bindings.enforce_hint)),
-        Choice::new(Mode::Observe.word(), t!(bindings.test_mode)).hint(t!(bindings.test_mode_hint)),
+        Choice::new(Mode::Enforce.into_str(), t!(bindings.enforce)).hint(t!(bindings.enforce_hint)),
+        Choice::new(Mode::Observe.into_str(), t!(bindings.test_mode)).hint(t!(bindings.test_mode_hint)),
     ];
     view! {
         <RadioGroup
@@ -97,7 +99,7 @@ pub fn BindingFields(form: FormState) -> impl IntoView {
             legend=t!(bindings.mode_label)
             layout=ChoiceLayout::Cards
             choices
-            selected=form.value("mode", Mode::Enforce.word())
+            selected=form.value("mode", Mode::Enforce.into_str())
             error=form.error("mode")
         />
         <ChangeReasonField id="reason" submitted_value=form.value("reason", "") error=form.error("reason") />

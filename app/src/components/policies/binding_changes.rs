@@ -50,7 +50,7 @@ pub fn BindingActions(
         </div>
         <BindingConfirmDialog id=mode_dialog title consequence action={form::action::<SetMode>()} button variant=mode_variant>
             <input type="hidden" name="binding" value=id.to_string() />
-            <input type="hidden" name="mode" value=other.word() />
+            <input type="hidden" name="mode" value=other.into_str() />
             <input type="hidden" name="next" value=mode_next />
             <ChangeReasonField id=format!("reason-mode-{id}") submitted_value=mode_reason error=mode_error />
         </BindingConfirmDialog>

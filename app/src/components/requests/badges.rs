@@ -61,7 +61,7 @@ pub fn RiskBadge(
         Risk::High => (Tone::Warn, Glyph::TriangleAlert),
         Risk::Medium => (Tone::Neutral, Glyph::Circle),
     };
-    let word = capital(risk.word());
+    let word = capital(risk.into_str());
     let text = if brief { word } else { t!(request.risk_badge, level = word) };
     view! { <Badge tone icon large>{text}</Badge> }
 }

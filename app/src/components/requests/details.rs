@@ -52,7 +52,7 @@ pub fn RequestFacts(
         (!others.is_empty()).then(|| view! { <p>{t!(request.other_actions, actions = others.join(", "))}</p> });
     let risk = match request.risk {
         Risk::Critical => view! { <RiskBadge risk=Risk::Critical brief=true /> }.into_any(),
-        risk => capital(risk.word()).into_any(),
+        risk => capital(risk.into_str()).into_any(),
     };
     let source = origin.map(|origin| {
         let branch = origin.git_ref.map(|name| view! { " " <Code>{reveal_hidden(&name).0}</Code> });

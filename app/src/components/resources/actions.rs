@@ -85,7 +85,7 @@ fn simulator_url(action: Action, resource: ResourceRef, gap: &Gap) -> String {
         ("at", Some(&at)),
         ("changes", Some("routine")),
         ("reason", Some(t!(coverage.example_reason))),
-        (resource.kind.word(), place.as_deref()),
+        (resource.kind.into_str(), place.as_deref()),
         ("actor", member.as_deref()),
         ("by", member.as_deref()),
     ];

@@ -46,7 +46,7 @@ fn day_cell(day: NaiveDate, calendar: &CalendarView, moment: Moment) -> AnyView 
             schedules.planned_request,
             number = request.number,
             action = actions::shorten(&request.action_name),
-            state = request.state.word()
+            state = request.state.into_str()
         );
         let link = format!("/approvals/{}", request.id);
         entries.push((request.starts_at, "calendar-request", clock(request.starts_at), name, Some(link)));

@@ -6,7 +6,8 @@ use words::view;
 use crate::kit::{Form, Glyph, Icon, Menu, MenuItem};
 
 /// The user's colour theme. The server stores it in the `theme` cookie and renders it as `data-theme` on `<html>`.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum Theme {
     /// Follows the operating system's setting.
     #[default]
@@ -19,23 +20,14 @@ impl Theme {
     /// All themes, in menu order.
     pub const ALL: [Self; 3] = [Self::System, Self::Light, Self::Dark];
 
-    /// Returns the value used in the cookie and in the `theme` form field.
-    pub fn key(self) -> &'static str {
-        match self {
-            Self::System => "system",
-            Self::Light => "light",
-            Self::Dark => "dark",
-        }
-    }
-
     /// Parses a key. An unknown key means `System`.
     pub fn from_key(key: &str) -> Self {
-        Self::ALL.into_iter().find(|theme| theme.key() == key).unwrap_or_default()
+        Self::ALL.into_iter().find(|theme| theme.into_str() == key).unwrap_or_default()
     }
 
     /// Returns the value of `data-theme` on `<html>`, or `None` for the system theme.
     pub fn attribute(self) -> Option<&'static str> {
-        (self != Self::System).then(|| self.key())
+        (self != Self::System).then(|| self.into_str())
     }
 
     pub fn label(self) -> &'static str {
@@ -62,7 +54,7 @@ pub(super) fn ThemeMenu(theme: Theme, return_to: String) -> impl IntoView {
         .into_iter()
         .map(|choice| {
             view! {
-                <MenuItem name="theme" value=choice.key() icon=choice.glyph() current=choice == theme>
+                <MenuItem name="theme" value=choice.into_str() icon=choice.glyph() current=choice == theme>
                     {choice.label()}
                 </MenuItem>
             }
@@ -92,7 +84,7 @@ mod tests {
     #[test]
     fn keys_round_trip_and_unknown_key_means_system() {
         for theme in Theme::ALL {
-            assert_eq!(Theme::from_key(theme.key()), theme);
+            assert_eq!(Theme::from_key(theme.into_str()), theme);
         }
         assert_eq!(Theme::from_key("neon"), Theme::System);
     }

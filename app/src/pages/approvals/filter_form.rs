@@ -50,7 +50,7 @@ impl InboxFilterChoices {
             Choice::new(member.id.to_string(), label)
         };
         let me = Choice::new("me", t!(inbox.me));
-        let kinds = ActionType::ALL.map(|kind| Choice::new(kind.word(), capital(kind.word()))).to_vec();
+        let kinds = ActionType::ALL.map(|kind| Choice::new(kind.into_str(), capital(kind.into_str()))).to_vec();
         let projects = self.projects.into_iter().map(|project| plain(project.slug)).collect();
         let clusters = self.clusters.iter().map(|cluster| Choice::new(&cluster.slug, cluster_label(cluster))).collect();
         let accounts = self.service_accounts.iter().map(service_account_choice);
@@ -60,7 +60,7 @@ impl InboxFilterChoices {
         let ages: Vec<Choice> = if query.view.is_pending() { Age::ALL.map(age).into() } else { Vec::new() };
         let if_decided = |choices| if query.view == InboxTab::Decided { choices } else { Vec::new() };
         let bases =
-            if_decided(ApprovalBasis::ALL.iter().map(|basis| Choice::new(basis.key(), basis.label())).collect());
+            if_decided(ApprovalBasis::ALL.iter().map(|basis| Choice::new(basis.into_str(), basis.label())).collect());
         let dates = if_decided(vec![Choice::new("ran", t!(inbox.date_ran))]);
         let fields = [
             (field::KIND, t!(inbox.type_label), t!(inbox.any_type), kinds),
@@ -91,7 +91,7 @@ impl InboxFilterChoices {
 }
 
 fn state_choice(state: StateName) -> Choice {
-    Choice::new(state.word(), state_appearance(state).2)
+    Choice::new(state.into_str(), state_appearance(state).2)
 }
 
 /// Returns three labels for a sort order: its name, the link to the first page and the link to the next page.
@@ -123,8 +123,8 @@ pub fn filter_form(
     // The default order is omitted from the URL, so it's the blank option.
     let default_label = order_labels(Order::default()).0;
     let orders = Order::ALL.into_iter().filter(|order| *order != Order::default());
-    let orders = orders.map(|order| Choice::new(order.word(), order_labels(order).0)).collect();
-    let (tab, order) = (query.view.key(), query.order.word());
+    let orders = orders.map(|order| Choice::new(order.into_str(), order_labels(order).0)).collect();
+    let (tab, order) = (query.view.key(), query.order.into_str());
     let form = view! {
         <Filters label=t!(inbox.filters_label) search=t!(inbox.search_label) searched=query.value(field::TEXT) active period class="inbox-filters">
             {tab.map(|key| view! { <input type="hidden" name="view" value=key /> })}

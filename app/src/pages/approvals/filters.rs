@@ -216,16 +216,16 @@ impl InboxQuery {
     pub fn active_params(&self) -> Vec<(&'static str, String)> {
         let fields = [
             (field::TEXT, self.text.as_deref()),
-            (field::KIND, self.kind.map(ActionType::word)),
+            (field::KIND, self.kind.map(<&str>::from)),
             (field::PROJECT, self.project.as_deref()),
             (field::ENVIRONMENT, self.environment.as_deref()),
             (field::CLUSTER, self.cluster.as_deref()),
             (field::POLICY, self.policy.as_deref()),
             (field::REQUESTER, self.requester.as_deref()),
-            (field::STATUS, self.status.map(StateName::word)),
+            (field::STATUS, self.status.map(<&str>::from)),
             (field::STALE, self.stale.then_some("true")),
             (field::AGE, self.age.map(|age| age.word)),
-            (field::BASIS, self.basis.map(ApprovalBasis::key)),
+            (field::BASIS, self.basis.map(<&str>::from)),
             (field::DATE, (self.date == RequestDate::Ran).then_some("ran")),
         ];
         let fields = fields.into_iter().map(|(name, value)| (name, value.map(str::to_owned)));
@@ -285,7 +285,7 @@ impl InboxQuery {
     }
 
     fn query_params(&self, keep: impl Fn(&str) -> bool, after: Option<&str>) -> Vec<(&'static str, String)> {
-        let order = (self.order != Order::default()).then_some(self.order.word());
+        let order = (self.order != Order::default()).then_some(self.order.into_str());
         let optional = |name, value: Option<&str>| value.map(|value| (name, value.to_owned()));
         let filters = self.active_params().into_iter().filter(|(name, _)| keep(name));
         let view = optional("view", self.view.key()).into_iter();

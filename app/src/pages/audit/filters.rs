@@ -167,7 +167,7 @@ impl AuditQuery {
         link(
             "/api/v1/audit-events/export",
             &[
-                ("format", Some(format.key())),
+                ("format", Some(format.into_str())),
                 // Without a byte order mark, Excel doesn't detect UTF-8.
                 ("bom", (format == Format::Csv).then_some("true")),
                 (field::ACTOR, filter.actor.as_deref()),

@@ -21,7 +21,7 @@ pub(super) fn render_overview(overview: Overview, moment: Moment) -> AnyView {
 }
 
 fn summary(overview: &Overview, moment: Moment) -> AnyView {
-    let cell = |share: &Share| view! { <i class="report-cell" data-standing=share.standing.key()></i> };
+    let cell = |share: &Share| view! { <i class="report-cell" data-standing=share.standing.into_str()></i> };
     let cells = overview.shares.iter().flat_map(|share| (0..share.cells).map(move |_| cell(share))).collect_view();
     let describe = |share: &Share| view! { <li>{cell(share)} <b>{share.count}</b> " " {share.standing.legend()}</li> };
     let legend = overview.shares.iter().map(describe).collect_view();
@@ -80,7 +80,7 @@ fn line(line: Line, moment: Moment) -> AnyView {
     let at = moment.local(line.at);
     let format = if at.year() == moment.today().year() { "%-d %b, %H:%M" } else { "%-d %b %Y, %H:%M" };
     view! {
-        <li class="report-line" data-standing=line.standing.key()>
+        <li class="report-line" data-standing=line.standing.into_str()>
             <div class="report-what"><p class="report-title">{title} {result}</p> {part("report-note", &line.about)}</div>
             <div class="report-badge">{badge(line.standing)}</div>
             <div class="report-why">{part("report-words", &line.why)} {part("report-note", &line.why_detail)}</div>

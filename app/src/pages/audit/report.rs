@@ -90,7 +90,7 @@ impl ReportQuery {
         let bom = (format == ReportFormat::Csv).then(|| "true".to_owned());
         self.url(
             "/api/v1/audit-events/report",
-            &[("format", Some(format.key().to_owned())), ("bom", bom), (FROM, from), (UNTIL, until), zone],
+            &[("format", Some(format.into_str().to_owned())), ("bom", bom), (FROM, from), (UNTIL, until), zone],
         )
     }
 }
@@ -156,7 +156,7 @@ fn render(query: &ReportQuery, report: &Report, choices: &FilterChoices, moment:
 
 fn export_menu(query: &ReportQuery, moment: Moment) -> AnyView {
     let item = |format: &ReportFormat| {
-        let name = format.key().to_uppercase();
+        let name = format.into_str().to_uppercase();
         view! { <MenuItem href=query.download_url(*format, moment) icon=Glyph::Download>{name}</MenuItem> }
     };
     let items = ReportFormat::ALL.iter().map(item).collect_view();

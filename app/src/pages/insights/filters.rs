@@ -33,7 +33,7 @@ impl InsightsQuery {
     /// Appends this query to `path`.
     fn build_url(self, path: &str) -> String {
         let until = self.until.map(|day| day.to_string());
-        let period = (self.period != Period::default()).then_some(self.period.word());
+        let period = (self.period != Period::default()).then_some(self.period.into_str());
         link(path, &[("period", period), ("until", until.as_deref())])
     }
 

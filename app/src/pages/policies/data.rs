@@ -77,7 +77,7 @@ impl EditorContext {
         draft.body.quorum.required_team_ids.extend(draft.new_teams.clone());
         draft.policy = id;
         draft.skips_smallest = true;
-        if id.is_none() && stored.scope == Scope::Organization.word() {
+        if id.is_none() && stored.scope == Scope::Organization.into_str() {
             draft.place = Some(Place::Organization);
         }
         EditorPreview::new(&draft.body, Mode::Enforce, self.facts.summarize(&draft))
@@ -88,7 +88,7 @@ impl EditorContext {
     pub(super) fn initial_values(&self, stored: &mut PolicyBody, creates_teams: bool) -> NewPolicyDefaults {
         if matches!(stored.scope.as_str(), "" | "environment" | "project") {
             stored.conditions.environments = self.facts.production_names();
-            Scope::Organization.word().clone_into(&mut stored.scope);
+            Scope::Organization.into_str().clone_into(&mut stored.scope);
         }
         let mut new_teams = Vec::new();
         if creates_teams {

@@ -87,7 +87,7 @@ fn submitted_form() -> FormState {
 
 /// Returns a new policy for one action. It has organization scope if the action can target more than environments.
 fn policy_for_action(action: &Definition) -> PolicyBody {
-    let scope = if *action.targets == [Scope::Environment] { "" } else { Scope::Organization.word() };
+    let scope = if *action.targets == [Scope::Environment] { "" } else { Scope::Organization.into_str() };
     PolicyBody {
         name: action.name.to_string(),
         scope: scope.to_owned(),

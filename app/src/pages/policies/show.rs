@@ -92,7 +92,7 @@ async fn unbound_resources(system: &System, caller: &Caller, policy: &PolicyView
             let all = directory::clusters::list(system, caller).await?.into_iter();
             all.map(|one| (Some(one.id), Choice::new(&one.slug, cluster_label(&one)))).collect()
         }
-        Ok(Scope::Organization) | Err(()) => vec![(None, Choice::new("", t!(bindings.the_organization)))],
+        Ok(Scope::Organization) | Err(_) => vec![(None, Choice::new("", t!(bindings.the_organization)))],
     };
     let bound: BTreeSet<_> =
         policy.bindings.iter().map(|binding| binding.resource.as_ref().map(|one| one.id)).collect();

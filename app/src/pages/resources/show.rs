@@ -102,7 +102,7 @@ fn render(data: ResourcePageData) -> AnyView {
     let me = viewer.caller.member;
     let private_note = if hides_requests && !recent_requests.is_empty() { t!(resources.private_text) } else { "" };
     let filter = (kind != Scope::Organization).then(|| id.to_string());
-    let decided = link("/approvals", &[("view", Some("decided")), (kind.word(), filter.as_deref())]);
+    let decided = link("/approvals", &[("view", Some("decided")), (kind.into_str(), filter.as_deref())]);
     let all_requests =
         view! { <LinkButton href=decided size=Size::Small>{t!(resources.view_decided)}</LinkButton> }.into_any();
     let content = view! {

@@ -112,10 +112,10 @@ fn EditOrganization(organization: OrganizationView) -> impl IntoView {
     let (request_ttl, approval_ttl) =
         (form.value("requestTtlHours", &request_ttl), form.value("approvalTtlHours", &approval_ttl));
     let (name, zone) = (form.value("name", &organization.name), form.value("timezone", &organization.timezone));
-    let superseding = form.value("superseding", organization.superseding.word());
+    let superseding = form.value("superseding", organization.superseding.into_str());
     let choices = Superseding::ALL.map(|superseding| {
         let (label, hint) = describe_superseding(superseding);
-        Choice::new(superseding.word(), label).hint(hint)
+        Choice::new(superseding.into_str(), label).hint(hint)
     });
     view! {
         <Card>

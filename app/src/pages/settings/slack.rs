@@ -30,8 +30,9 @@ pub fn SlackPage() -> impl IntoView {
 
 async fn load() -> Result<SlackPageData, AppError> {
     let (chosen, filter) = (page::query("transport"), MemberFilter::from_query());
-    let chosen =
-        [SlackTransport::Socket, SlackTransport::Http].into_iter().find(|one| Some(one.key()) == chosen.as_deref());
+    let chosen = [SlackTransport::Socket, SlackTransport::Http]
+        .into_iter()
+        .find(|one| Some(one.into_str()) == chosen.as_deref());
     let (system, viewer) = (system()?, require_permission(Permission::OrganizationManage).await?);
     let overview = slack::overview(&system, &viewer.caller).await?;
     let request_url = slack::request_url(&system, viewer.caller.organization);

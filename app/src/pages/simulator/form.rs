@@ -44,7 +44,7 @@ pub fn SimulatorForm(
         ["actor", "action", "target.project", "target.cluster", "at", "reason"].map(error);
     let environment_error = error("target.environment").or_else(|| error("target"));
     let rows = review_rows(&input, &errors).collect_view();
-    let dangers = Danger::ALL.map(|danger| Choice::new(danger.word(), danger.title()));
+    let dangers = Danger::ALL.map(|danger| Choice::new(danger.into_str(), danger.title()));
     let kinds: Vec<_> = std::iter::once(Choice::new(ROUTINE, t!(simulator.routine))).chain(dangers).collect();
     let (when, options) = (input.local_time(zone), option_fields(input.options.clone(), &errors));
     view! {

@@ -24,7 +24,7 @@ pub(crate) const fn place_field(scope: Scope) -> &'static str {
 /// Returns the value of "Bind to" that stands for this place.
 pub fn place_value(place: Place) -> String {
     match place {
-        Place::Organization => Scope::Organization.word().to_owned(),
+        Place::Organization => Scope::Organization.into_str().to_owned(),
         Place::Project(id) => id.to_string(),
         Place::Cluster(id) => id.to_string(),
         Place::Environment(id) => id.to_string(),
@@ -55,7 +55,7 @@ impl PolicyForm {
     /// Returns where to bind the policy, or `None` to add no binding. Fails if the choice is missing.
     pub fn place(&self) -> Result<Option<Place>, FieldErrors> {
         // Validating the policy reports a wrong scope.
-        let Some(scope) = Scope::ALL.into_iter().find(|scope| scope.word() == self.scope) else { return Ok(None) };
+        let Some(scope) = Scope::ALL.into_iter().find(|scope| scope.into_str() == self.scope) else { return Ok(None) };
         let value = match scope {
             Scope::Organization => &self.organization,
             Scope::Project => &self.project,
@@ -67,14 +67,14 @@ impl PolicyForm {
         }
 
         let place = match scope {
-            Scope::Organization => (value == scope.word()).then_some(Place::Organization),
+            Scope::Organization => (value == scope.into_str()).then_some(Place::Organization),
             Scope::Project => value.parse().ok().map(Place::Project),
             Scope::Cluster => value.parse().ok().map(Place::Cluster),
             Scope::Environment => value.parse().ok().map(Place::Environment),
         };
         match place {
             Some(place) => Ok(Some(place)),
-            None => Err(FieldErrors::one(place_field(scope), t!(editor.place_missing, kind = scope.word()))),
+            None => Err(FieldErrors::one(place_field(scope), t!(editor.place_missing, kind = scope.into_str()))),
         }
     }
 

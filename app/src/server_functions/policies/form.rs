@@ -116,7 +116,7 @@ impl PolicyForm {
             return self.with_office_hours().into_body();
         }
 
-        let is_narrow = [Scope::Cluster.word(), Scope::Environment.word()].contains(&self.scope.as_str());
+        let is_narrow = [Scope::Cluster.into_str(), Scope::Environment.into_str()].contains(&self.scope.as_str());
         let environment_choice = if is_narrow { &self.narrow_environment_choice } else { &self.environment_choice };
         let environments = match EnvironmentChoice::parse(environment_choice) {
             EnvironmentChoice::All => Vec::new(),
@@ -173,7 +173,7 @@ impl PolicyForm {
     fn with_office_hours(self) -> Self {
         Self {
             outside_office_hours: String::new(),
-            weekdays: vec![Weekday::Saturday.word().to_owned(), Weekday::Sunday.word().to_owned()],
+            weekdays: vec![Weekday::Saturday.into_str().to_owned(), Weekday::Sunday.into_str().to_owned()],
             start_hour: "18".to_owned(),
             end_hour: "9".to_owned(),
             time_match: "any".to_owned(),

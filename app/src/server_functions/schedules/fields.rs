@@ -481,7 +481,8 @@ mod tests {
                 .try_into_body(&facts)
         };
         let input = convert(PRODUCTION, "web, web/staging").unwrap();
-        let bound = input.bindings.iter().map(|binding| format!("{} {}", place_value(binding), binding.mode.word()));
+        let bound =
+            input.bindings.iter().map(|binding| format!("{} {}", place_value(binding), binding.mode.into_str()));
         assert_eq!(Vec::from_iter(bound), ["organization enforce", "project:web observe", "web/staging observe"]);
         assert_eq!(input.environments.unwrap(), ["prod", "production"]);
         assert_eq!(convert("all production, organization", "").unwrap().environments, Some(Vec::new()));

@@ -5,7 +5,6 @@ use anstyle::Style;
 use governance::authoring::analysis::Change;
 use governance::authoring::changes::PolicyWarning;
 use governance::authoring::policy_file::{CurrentVersion, Plan, Planned, Verb};
-use governance::policy::Mode;
 use governance::policy::describe::FieldChange;
 use std::io::{self, Write};
 
@@ -52,7 +51,7 @@ fn print_change(planned: &Planned, out: &mut dyn Write) -> io::Result<()> {
         }
     };
     let target_names = places.join(", ");
-    let mode = mode.map_or("", Mode::word);
+    let mode = mode.map_or("", <&str>::from);
     write!(out, "{style}{mark}{style:#} ")?;
     match change {
         Verb::Create => write!(out, "{}", t!(policies.create, BOLD, policy, DIM, level))?,

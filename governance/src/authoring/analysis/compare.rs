@@ -35,9 +35,10 @@ use std::collections::BTreeSet;
 use uuid::Uuid;
 
 /// Whether an edit makes a policy weaker or stronger.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, strum::IntoStaticStr)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum Change {
     /// Both versions are proven to allow the same requests.
     Same,
@@ -53,17 +54,6 @@ impl Change {
     /// Whether protection is weaker for some request, or that can't be ruled out.
     pub const fn can_weaken(self) -> bool {
         matches!(self, Self::Weaker | Self::Both | Self::Undecided)
-    }
-
-    /// Returns the lowercase name used in JSON.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Same => "same",
-            Self::Weaker => "weaker",
-            Self::Stronger => "stronger",
-            Self::Both => "both",
-            Self::Undecided => "undecided",
-        }
     }
 
     /// Returns a short label, such as "Weaker".

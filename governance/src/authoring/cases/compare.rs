@@ -18,12 +18,12 @@ pub(super) fn differences(case: &ResolvedCase, actual: &DryRun, facts: &Facts) -
     let verdicts = named_verdicts(case, actual, facts);
     let explainer = CaseExplainer { case, actual, facts, verdicts: &verdicts };
     let gate = expect.gate.and_then(|gate| {
-        let (expected, actual) = (gate.word(), actual.decision.gate.word());
+        let (expected, actual) = (gate.into_str(), actual.decision.gate.into_str());
         compare_values("gate", expected, actual, || explainer.explain_gate())
     });
     let state = expect.state.and_then(|state| {
         let actual_state = format_state(&actual.opened);
-        compare_values("state", state.to_state_name().word(), &actual_state, || explainer.explain_state())
+        compare_values("state", state.to_state_name().into_str(), &actual_state, || explainer.explain_state())
     });
     let policies = expect.policies.as_ref().and_then(|expected| {
         let matched = actual.decision.matched.iter().map(|matched| matched.policy.template.name.clone());
@@ -57,7 +57,7 @@ pub(super) fn differences(case: &ResolvedCase, actual: &DryRun, facts: &Facts) -
         compare_values("startsAt", &format(expected.0), &actual, explain_start)
     });
     let reviews = case.reviews.iter().zip(&actual.reviews).enumerate().filter_map(|(number, (review, received))| {
-        let expected = review.expect?.as_str();
+        let expected = review.expect?.into_str();
         let actual = format_review_result(received);
         let name = facts.roster.member_name(review.by);
         let refusal_messages =
@@ -101,14 +101,14 @@ fn asserted_unsatisfied(expect: &CaseExpectations) -> Option<&BTreeSet<String>> 
 /// Formats the request's state, or "blocked" with the violation codes if it couldn't be opened.
 fn format_state(opened: &Result<crate::Request, Refusal>) -> String {
     match opened {
-        Ok(request) => request.state.name().word().to_owned(),
+        Ok(request) => request.state.name().into_str().to_owned(),
         Err(refusal) => format_refusal(refusal),
     }
 }
 
 fn format_review_result(result: &Result<(), Refusal>) -> String {
     match result {
-        Ok(()) => ExpectedReviewResult::Recorded.as_str().to_owned(),
+        Ok(()) => ExpectedReviewResult::Recorded.into_str().to_owned(),
         Err(refusal @ Refusal::Violations(_)) => format_refusal(refusal),
         Err(refusal) => refusal.code().to_owned(),
     }

@@ -156,27 +156,15 @@ pub(super) struct ReviewEntry {
     pub expect: Option<ExpectedReviewResult>,
 }
 
-#[derive(Clone, Copy, Deserialize)]
+#[derive(Clone, Copy, Deserialize, strum::IntoStaticStr)]
 #[serde(rename_all = "kebab-case")]
+#[strum(serialize_all = "kebab-case", const_into_str)]
 pub(super) enum ExpectedReviewResult {
     Recorded,
     NotEligible,
     AlreadyReviewed,
     Closed,
     NotYourTurn,
-}
-
-impl ExpectedReviewResult {
-    /// Returns "recorded", or the code of the refusal.
-    pub(super) const fn as_str(self) -> &'static str {
-        match self {
-            Self::Recorded => "recorded",
-            Self::NotEligible => "not-eligible",
-            Self::AlreadyReviewed => "already-reviewed",
-            Self::Closed => "closed",
-            Self::NotYourTurn => "not-your-turn",
-        }
-    }
 }
 
 /// A test case's expectations. Missing fields aren't checked.

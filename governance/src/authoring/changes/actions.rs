@@ -181,9 +181,9 @@ pub(crate) fn differences(before: &CustomAction, after: &CustomAction) -> Vec<(F
             description(new),
             t!(actions.changed_description, old = old.description, new = new.description),
         ),
-        choice_field(t!(actions.field_risk), old.risk.word(), new.risk.word()),
+        choice_field(t!(actions.field_risk), old.risk.into_str(), new.risk.into_str()),
         choice_field(t!(actions.field_targets), &format_targets(old), &format_targets(new)),
-        choice_field(t!(actions.field_type), old.kind.word(), new.kind.word()),
+        choice_field(t!(actions.field_type), old.kind.into_str(), new.kind.into_str()),
         field(
             t!(actions.field_freeze),
             frozen(old),
@@ -206,7 +206,8 @@ pub(crate) fn differences(before: &CustomAction, after: &CustomAction) -> Vec<(F
 /// Summarizes a new action: "High risk. Target: environment. Blocked during a freeze."
 pub(crate) fn summarize(action: &CustomAction) -> String {
     let CustomAction { definition, payload_schema, .. } = action;
-    let mut summary = t!(actions.summary, risk = capital(definition.risk.word()), targets = format_targets(definition));
+    let mut summary =
+        t!(actions.summary, risk = capital(definition.risk.into_str()), targets = format_targets(definition));
     let optional_parts = [
         (definition.blocked_by_freeze, t!(actions.summary_freeze)),
         (definition.replaces_older, t!(actions.summary_newer)),
@@ -217,7 +218,7 @@ pub(crate) fn summarize(action: &CustomAction) -> String {
 }
 
 fn format_targets(definition: &Definition) -> String {
-    definition.targets.iter().map(|kind| kind.word()).collect::<Vec<_>>().join(" or ")
+    definition.targets.iter().map(|kind| kind.into_str()).collect::<Vec<_>>().join(" or ")
 }
 
 /// Leaves out the start of two texts, if it's too long for their first difference to be quoted.

@@ -127,7 +127,7 @@ impl PolicyWorkingCopy<'_> {
                 let found = self.set.bindings.iter_mut().find(|known| known.id == *binding);
                 let found = found.ok_or(ChangeError::Gone(t!(policy_changes.gone_binding)))?;
                 if found.mode == *mode {
-                    return Err(ChangeError::Conflict(t!(policy_changes.mode_unchanged, mode = mode.word())));
+                    return Err(ChangeError::Conflict(t!(policy_changes.mode_unchanged, mode = mode.into_str())));
                 }
                 found.mode = *mode;
                 let found = found.clone();
@@ -202,10 +202,10 @@ impl PolicyWorkingCopy<'_> {
         }
         if binding.place.scope() != scope {
             let message = t!(policy_changes.wrong_level, policy = name, scope);
-            return Err(ChangeError::Field(binding.place.scope().word(), message));
+            return Err(ChangeError::Field(binding.place.scope().into_str(), message));
         }
         if !binding.place.exists(&self.facts.resources) {
-            return Err(ChangeError::Gone(binding.place.scope().word()));
+            return Err(ChangeError::Gone(binding.place.scope().into_str()));
         }
         if self.set.bindings_of(binding.policy).any(|known| known.place == binding.place) {
             return Err(ChangeError::Conflict(t!(policy_changes.already_bound).to_owned()));

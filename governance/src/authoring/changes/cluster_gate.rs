@@ -101,7 +101,7 @@ fn entries(settings: &ClusterGateSettings, facts: &Facts) -> BTreeMap<(usize, St
         (label, (id.to_string(), t!(cluster_gate.yes).to_owned()))
     };
     let groups: [Vec<(String, (String, String))>; 12] = [
-        one(t!(cluster_gate.mode), mode.word()),
+        one(t!(cluster_gate.mode), mode.into_str()),
         Vec::from_iter(namespaces.iter().map(|(name, id)| {
             (t!(cluster_gate.namespace, name), (id.to_string(), Place::Environment(*id).name(&facts.resources)))
         })),

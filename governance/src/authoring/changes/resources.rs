@@ -91,7 +91,7 @@ impl ResourceChange {
         let after = self.resources_after(before);
         let host = after.cluster_of(&place.target(&after)).map(Place::Cluster);
         if let Some(gone) = [place].into_iter().chain(host).find(|one| !one.exists(before)) {
-            return Err(ChangeError::Gone(gone.scope().word()));
+            return Err(ChangeError::Gone(gone.scope().into_str()));
         }
         if self.base() != self.undone(facts).base() {
             return Err(ChangeError::Conflict(t!(policy_changes.changed_meanwhile, resource = place.describe(before))));

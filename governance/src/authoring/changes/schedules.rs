@@ -45,7 +45,7 @@ impl PolicyWorkingCopy<'_> {
             return Err(ChangeError::Field("name", t!(schedules.name_taken).to_owned()));
         }
         if let Some(gone) = next.bindings.iter().find(|binding| !binding.place.exists(&self.facts.resources)) {
-            return Err(ChangeError::Gone(gone.place.scope().word()));
+            return Err(ChangeError::Gone(gone.place.scope().into_str()));
         }
         let change = summarize(&differences(current, next, &self.facts.resources));
         let detail = match current {

@@ -85,7 +85,7 @@ fn action_warnings(change: &Change) -> Vec<PolicyWarning> {
     let lower_risk = ready_made().into_iter().find(is_riskier).map(|ready| {
         warning(
             "lower-risk",
-            t!(actions.lower_risk_than_ready_made, risk = risk.word(), key, usual = ready.risk.word()),
+            t!(actions.lower_risk_than_ready_made, risk = risk.into_str(), key, usual = ready.risk.into_str()),
         )
     });
     ignored.chain(lower_risk).collect()

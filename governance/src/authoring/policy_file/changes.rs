@@ -255,7 +255,7 @@ impl PolicyFile {
             let (Some(place), Some(scope)) = (place, policy.scope) else { continue };
             if place.scope() != scope {
                 let message = t!(policy_files.binding_wrong_scope, policy = policy.name, scope);
-                errors.add(at(place.scope().word()), message);
+                errors.add(at(place.scope().into_str()), message);
             } else if all.iter().any(|other| other.policy == policy.id && other.place == place) {
                 errors.add(at(""), t!(policy_files.bound_twice, policy = policy.name));
             } else {

@@ -168,7 +168,7 @@ impl Planned {
     pub fn headline(&self) -> String {
         let Self { policy, places, mode, .. } = self;
         let place = places.join(", ");
-        let mode = mode.map_or("", Mode::word);
+        let mode = mode.map_or("", <&str>::from);
         match (self.change, self.version) {
             (Verb::Save, Some(version)) => t!(policy_files.save_version, version, policy),
             (Verb::Create, _) => t!(policy_files.create, policy),

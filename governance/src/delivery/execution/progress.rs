@@ -15,9 +15,10 @@ pub const LIMIT_MINUTES: RangeInclusive<u32> = 1..=1440;
 pub const DEFAULT_LIMIT_MINUTES: u32 = 60;
 
 /// The state of an execution.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, strum::IntoStaticStr)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum ExecutionState {
     /// The request is approved, but not claimed yet.
     Waiting,
@@ -33,21 +34,6 @@ pub enum ExecutionState {
 
 impl ExecutionState {
     /// All states, in lifecycle order.
-    pub const ALL: [Self; 6] =
-        [Self::Waiting, Self::Sent, Self::Acknowledged, Self::Running, Self::Succeeded, Self::Failed];
-
-    /// Returns the serialized name.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Waiting => "waiting",
-            Self::Sent => "sent",
-            Self::Acknowledged => "acknowledged",
-            Self::Running => "running",
-            Self::Succeeded => "succeeded",
-            Self::Failed => "failed",
-        }
-    }
-
     pub const fn is_final(self) -> bool {
         matches!(self, Self::Succeeded | Self::Failed)
     }

@@ -84,7 +84,7 @@ impl ActionBody {
         for text in &self.targets {
             match text.trim().to_ascii_lowercase().parse() {
                 Ok(target) => targets.push(target),
-                Err(()) => errors.add("targets", t!(actions.targets_invalid)),
+                Err(_) => errors.add("targets", t!(actions.targets_invalid)),
             }
         }
         targets.sort_unstable();
@@ -158,9 +158,9 @@ impl From<&Definition> for ActionBody {
             name: definition.name.to_string(),
             verb: definition.verb.to_string(),
             description: definition.description.to_string(),
-            risk: definition.risk.word().to_owned(),
+            risk: definition.risk.into_str().to_owned(),
             targets: definition.targets.iter().map(ToString::to_string).collect(),
-            kind: definition.kind.word().to_owned(),
+            kind: definition.kind.into_str().to_owned(),
             blocked_by_freeze: Some(definition.blocked_by_freeze),
             replaces_older: Some(definition.replaces_older),
             payload_schema: None,

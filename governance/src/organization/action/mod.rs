@@ -22,31 +22,27 @@ use std::fmt;
 use std::str::FromStr;
 
 /// The amount of harm that an action can do.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Serialize,
+    Deserialize,
+    strum::EnumString,
+    strum::IntoStaticStr,
+)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum Risk {
     Medium,
     High,
     Critical,
-}
-
-impl Risk {
-    /// Returns the lowercase name used in JSON.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Medium => "medium",
-            Self::High => "high",
-            Self::Critical => "critical",
-        }
-    }
-}
-
-impl FromStr for Risk {
-    type Err = ();
-    fn from_str(text: &str) -> Result<Self, ()> {
-        [Self::Medium, Self::High, Self::Critical].into_iter().find(|risk| risk.word() == text).ok_or(())
-    }
 }
 
 /// The group that an action appears under in pickers.
@@ -60,9 +56,23 @@ pub enum Category {
 }
 
 /// The type of an action, used to filter the inbox.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Serialize,
+    Deserialize,
+    strum::EnumString,
+    strum::IntoStaticStr,
+)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str, ascii_case_insensitive)]
 pub enum ActionType {
     Cluster,
     Project,
@@ -76,25 +86,6 @@ impl ActionType {
     /// All types, in the order of the inbox filter.
     pub const ALL: [Self; 6] =
         [Self::Cluster, Self::Project, Self::Release, Self::Promotion, Self::Rollback, Self::Security];
-
-    /// Returns the lowercase name used in URLs.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Cluster => "cluster",
-            Self::Project => "project",
-            Self::Release => "release",
-            Self::Promotion => "promotion",
-            Self::Rollback => "rollback",
-            Self::Security => "security",
-        }
-    }
-}
-
-impl FromStr for ActionType {
-    type Err = ();
-    fn from_str(text: &str) -> Result<Self, ()> {
-        Self::ALL.into_iter().find(|kind| kind.word() == text).ok_or(())
-    }
 }
 
 /// The party that runs an approved action (docs/reference/rules.md, section 8).

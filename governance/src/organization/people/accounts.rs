@@ -18,9 +18,23 @@ pub struct ServiceAccount {
 }
 
 /// A code host that runs pipelines, and at which members have usernames.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Serialize,
+    Deserialize,
+    strum::EnumString,
+    strum::IntoStaticStr,
+)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum CodeHost {
     GitHub,
     GitLab,
@@ -29,26 +43,11 @@ pub enum CodeHost {
 impl CodeHost {
     pub const ALL: [Self; 2] = [Self::GitHub, Self::GitLab];
 
-    /// Returns the prefix for usernames, as in `github:octocat`.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::GitHub => "github",
-            Self::GitLab => "gitlab",
-        }
-    }
-
     pub const fn title(self) -> &'static str {
         match self {
             Self::GitHub => "GitHub",
             Self::GitLab => "GitLab",
         }
-    }
-}
-
-impl std::str::FromStr for CodeHost {
-    type Err = ();
-    fn from_str(text: &str) -> Result<Self, ()> {
-        Self::ALL.into_iter().find(|host| host.word() == text).ok_or(())
     }
 }
 
@@ -67,9 +66,9 @@ pub(crate) fn starter_name(text: &str) -> String {
         return format!("github:{}", user.rsplit('+').next().unwrap_or(user));
     }
     let at_host = CodeHost::ALL.into_iter().find_map(|host| {
-        let is_profile = text.starts_with(&format!("https://{}.com/", host.word()));
-        let name = if is_profile { &text } else { text.strip_prefix(host.word())?.strip_prefix(':')? };
-        Some(format!("{}:{}", host.word(), account_name(name)))
+        let is_profile = text.starts_with(&format!("https://{}.com/", host.into_str()));
+        let name = if is_profile { &text } else { text.strip_prefix(host.into_str())?.strip_prefix(':')? };
+        Some(format!("{}:{}", host.into_str(), account_name(name)))
     });
     at_host.unwrap_or_else(|| text.trim_start_matches('@').to_owned())
 }

@@ -61,9 +61,10 @@ pub const SYNC_TOLERANCES: &[&str] = &[
 ];
 
 /// The effect of a cluster's gate.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, strum::IntoStaticStr)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = GateMode))]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum ClusterGateMode {
     /// Allows everything.
     #[default]
@@ -76,15 +77,6 @@ pub enum ClusterGateMode {
 
 impl ClusterGateMode {
     pub const ALL: [Self; 3] = [Self::Off, Self::Observe, Self::Enforce];
-
-    /// Returns the serialized name.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Off => "off",
-            Self::Observe => "observe",
-            Self::Enforce => "enforce",
-        }
-    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

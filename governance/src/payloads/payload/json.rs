@@ -344,8 +344,8 @@ mod tests {
         let json = parse_json(r#"{"a":[1.0,{"b":[],"c":{}}],"d":"x: {,"}"#);
         let value: Value = json.read().unwrap();
         assert_eq!(json.indented(), serde_json::to_string_pretty(&value).unwrap());
-        assert_eq!(json.pretty_print(2, 10), None);
-        assert_eq!(parse_json("[1,[2]]").pretty_print(0, usize::MAX).unwrap(), "[\n1,\n[\n2\n]\n]");
+        assert_eq!(pretty_print(json.as_str(), 2, 10), None);
+        assert_eq!(pretty_print("[1,[2]]", 0, usize::MAX).unwrap(), "[\n1,\n[\n2\n]\n]");
     }
 
     #[test]

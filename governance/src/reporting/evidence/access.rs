@@ -15,7 +15,8 @@ pub(crate) struct PassedCounts {
 impl PassedCounts {
     pub fn describe(&self) -> String {
         let changes = t!(access.passed_changes, count = self.changes);
-        let dangers = Vec::from_iter(self.dangers.iter().map(|(danger, count)| format!("{} {count}", danger.word())));
+        let dangers =
+            Vec::from_iter(self.dangers.iter().map(|(danger, count)| format!("{} {count}", danger.into_str())));
         if dangers.is_empty() { changes } else { t!(access.passed_dangers, changes, dangers = dangers.join(", ")) }
     }
 }

@@ -8,9 +8,10 @@ use serde::{Deserialize, Serialize};
 use std::str::FromStr;
 
 /// The basis of an approved request. Unlike [`Basis`](crate::request::Basis), it says who approved.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, strum::IntoStaticStr)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum ApprovalBasis {
     /// Only people other than the requester approved.
     Approved,
@@ -42,16 +43,6 @@ impl ApprovalBasis {
         if by_others == counted.len() { Self::Approved } else { Self::SelfApproved }
     }
 
-    /// Returns the name in URLs, files and the database.
-    pub const fn key(self) -> &'static str {
-        match self {
-            Self::Approved => "approved",
-            Self::SelfApproved => "self_approved",
-            Self::NoPolicy => "no_policy",
-            Self::BreakGlass => "break_glass",
-        }
-    }
-
     pub const fn label(self) -> &'static str {
         match self {
             Self::Approved => t!(evidence.approved),
@@ -66,6 +57,6 @@ impl FromStr for ApprovalBasis {
     type Err = ();
 
     fn from_str(text: &str) -> Result<Self, ()> {
-        Self::ALL.iter().copied().find(|basis| basis.key() == text.replace('-', "_")).ok_or(())
+        Self::ALL.iter().copied().find(|basis| basis.into_str().eq_ignore_ascii_case(&text.replace('-', "_"))).ok_or(())
     }
 }

@@ -2,12 +2,14 @@
 
 use chrono::{Days, NaiveDate};
 use serde::{Deserialize, Serialize};
-use std::str::FromStr;
 
 /// The length of the period.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, strum::EnumString, strum::IntoStaticStr,
+)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str, ascii_case_insensitive)]
 pub enum Period {
     /// 7 days, by day.
     Week,
@@ -21,15 +23,6 @@ pub enum Period {
 impl Period {
     /// All periods, shortest first.
     pub const ALL: [Self; 3] = [Self::Week, Self::Month, Self::Quarter];
-
-    /// Returns the name used in URLs.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Week => "week",
-            Self::Month => "month",
-            Self::Quarter => "quarter",
-        }
-    }
 
     /// Returns the number of steps, and the number of days per step.
     const fn steps(self) -> (u64, u64) {
@@ -51,13 +44,6 @@ impl Period {
         let (steps, days) = self.steps();
         let ends = (0..steps).rev().map(|back| last.checked_sub_days(Days::new(back * days)).unwrap_or(last));
         ends.map(|end| Span::ending_on(end, days)).collect()
-    }
-}
-
-impl FromStr for Period {
-    type Err = ();
-    fn from_str(text: &str) -> Result<Self, ()> {
-        Self::ALL.into_iter().find(|period| period.word() == text).ok_or(())
     }
 }
 

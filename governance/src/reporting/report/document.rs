@@ -29,8 +29,8 @@ const COLUMNS: &[Column] = &[
     (t!(report.requester), |row| row.requester.clone().unwrap_or_default()),
     (t!(report.result), |row| match row.result {
         StateName::Executing => t!(report.running).to_owned(),
-        state if row.ran_at.is_none() => t!(report.not_run, state = state.word()),
-        state => capital(state.word()),
+        state if row.ran_at.is_none() => t!(report.not_run, state = state.into_str()),
+        state => capital(state.into_str()),
     }),
     (t!(report.basis), |row| row.basis.map_or("", ApprovalBasis::label).to_owned()),
     (t!(report.approvers), |row| row.approvers.join("; ")),

@@ -5,7 +5,6 @@ use crate::reporting::evidence::ApprovalBasis;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 use std::io::{self, Write};
-use std::str::FromStr;
 
 /// The members of a [`ReportRow`](super::ReportRow). Programs read these columns, so new ones come last.
 const CSV_COLUMNS: &[&str] = &[
@@ -52,7 +51,8 @@ const CSV_COLUMNS: &[&str] = &[
 /// full-width forms at the end.
 const FORMULA_PREFIXES: [char; 11] = ['=', '+', '-', '@', '\t', '\r', '\n', '＝', '＋', '－', '＠'];
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::EnumString, strum::IntoStaticStr)]
+#[strum(serialize_all = "lowercase", const_into_str, ascii_case_insensitive)]
 pub enum ReportFormat {
     Html,
     Csv,
@@ -62,29 +62,12 @@ pub enum ReportFormat {
 impl ReportFormat {
     pub const ALL: &'static [Self] = &[Self::Html, Self::Csv, Self::Json];
 
-    /// Returns the name in URLs, which is also the file extension.
-    pub const fn key(self) -> &'static str {
-        match self {
-            Self::Html => "html",
-            Self::Csv => "csv",
-            Self::Json => "json",
-        }
-    }
-
     pub const fn media_type(self) -> &'static str {
         match self {
             Self::Html => "text/html; charset=utf-8",
             Self::Csv => "text/csv; charset=utf-8; header=present",
             Self::Json => "application/json",
         }
-    }
-}
-
-impl FromStr for ReportFormat {
-    type Err = ();
-
-    fn from_str(text: &str) -> Result<Self, ()> {
-        Self::ALL.iter().copied().find(|format| format.key() == text).ok_or(())
     }
 }
 
@@ -118,7 +101,8 @@ impl Report {
     }
 
     fn write_json(&self, out: &mut impl Write) -> io::Result<()> {
-        let bases: Value = ApprovalBasis::ALL.iter().map(|basis| (basis.key(), self.count_basis(*basis))).collect();
+        let bases: Value =
+            ApprovalBasis::ALL.iter().map(|basis| (basis.into_str(), self.count_basis(*basis))).collect();
         let summary = json!({
             "ok": self.is_ok(),
             "status": self.status(),

@@ -48,7 +48,7 @@ impl Report {
         } else {
             String::new()
         };
-        write!(out, "<li class=\"{}\">", line.standing.key())?;
+        write!(out, "<li class=\"{}\">", line.standing.into_str())?;
         write!(out, "<span class=\"badge\">{}</span>", line.standing.badge())?;
         write!(out, "<p><b>{title}</b>{result}<small>{}</small></p>", escape_html(&line.about))?;
         write!(out, "<p class=\"why\">{}<small>{}</small></p>", escape_html(&line.why), escape_html(&line.why_detail))?;
@@ -62,7 +62,7 @@ impl Report {
 
 fn write_summary(overview: &Overview, out: &mut impl Write) -> io::Result<()> {
     let Overview { figure, caption, notes, shares, is_cell_one_change, .. } = overview;
-    let cell = |share: &Share| format!("<i class=\"{}\"></i>", share.standing.key());
+    let cell = |share: &Share| format!("<i class=\"{}\"></i>", share.standing.into_str());
     let bar = String::from_iter(shares.iter().map(|share| cell(share).repeat(share.cells)));
     let describe =
         |share: &Share| format!("<li>{} <b>{}</b> {}</li>", cell(share), share.count, share.standing.legend());

@@ -12,7 +12,8 @@ use crate::support::list::abridge;
 use crate::support::state::StateName;
 
 /// The kind of a line. The bar has its parts in this order.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, strum::IntoStaticStr)]
+#[strum(serialize_all = "kebab-case", const_into_str)]
 pub enum Standing {
     Approved,
     /// Break-glass that was found justified in time.
@@ -30,19 +31,6 @@ pub enum Standing {
 }
 
 impl Standing {
-    /// Returns its name in style sheets.
-    pub const fn key(self) -> &'static str {
-        match self {
-            Self::Approved => "approved",
-            Self::Justified => "justified",
-            Self::BreakGlass => "break-glass",
-            Self::Unapproved => "unapproved",
-            Self::Doubtful => "doubtful",
-            Self::Weaker => "weaker",
-            Self::NewRight => "new-right",
-        }
-    }
-
     pub const fn badge(self) -> &'static str {
         match self {
             Self::Approved => t!(report.badge_approved),

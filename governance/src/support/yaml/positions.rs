@@ -55,7 +55,7 @@ impl Positions {
             let (kind, anchor) = match event {
                 Event::Scalar { value, style, anchor_id, .. } => {
                     // A value that was left out stands right after its key.
-                    if style == ScalarStyle::Plain && span.is_empty() {
+                    if matches!(style, ScalarStyle::Plain { .. }) && span.is_empty() {
                         position = parent.and_then(|parent| positions.end_of_key(parent)).unwrap_or(position);
                     }
                     (NodeKind::Scalar(value.into_owned()), anchor_id)

@@ -184,7 +184,7 @@ fn request_details(request: &RequestBrief, context: &EmailContext<'_>) -> Vec<(&
         Some(fact(t!(brief.requested_by), request.requester_label())),
         Some(fact(t!(brief.action), format!("{} ({})", request.action_name, request.action.key()))),
         Some(fact(t!(brief.target), request.target.clone())),
-        Some(fact(t!(brief.risk), request.risk.word().to_owned())),
+        Some(fact(t!(brief.risk), request.risk.into_str().to_owned())),
         request.time_left(context.now, context.zone).map(|left| fact(t!(email.time_left), left)),
     ];
     rows.into_iter().flatten().collect()
@@ -225,7 +225,7 @@ fn digest_lines(notification: &NotificationEmail, context: &EmailContext<'_>) ->
         .clone()
         .or_else(|| rejection_quote(request))
         .and_then(|text| excerpt(t!(email.digest_said), &text));
-    let risk = t!(email.digest_risk, risk = request.risk.word());
+    let risk = t!(email.digest_risk, risk = request.risk.into_str());
     let left = request.time_left(context.now, context.zone).map(|left| t!(email.digest_time_left, left));
     let risk = one_line(&format!("{risk}{}", left.unwrap_or_default()), MAX_LINE_CHARS);
     let payload = request.payload.iter().flat_map(|payload_brief| {

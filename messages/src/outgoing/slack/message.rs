@@ -92,7 +92,7 @@ fn actor_sentence(event: &EventView) -> String {
 fn fallback_summary(event: &EventView, request: Option<&RequestBrief>, comment: Option<&str>) -> String {
     match (event.kind, request) {
         (Some(EventKind::RequestOpened), Some(request)) => {
-            let (who, risk, reason) = (request.requester_label(), request.risk.word(), &request.reason);
+            let (who, risk, reason) = (request.requester_label(), request.risk.into_str(), &request.reason);
             match &request.payload {
                 Some(PayloadBrief::Session(session)) => {
                     t!(

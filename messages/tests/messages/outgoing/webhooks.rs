@@ -85,10 +85,10 @@ fn previous_secret_lasts_a_day_by_default_and_at_most_a_week() {
 #[test]
 fn delivery_state_has_the_same_key_in_json_and_text() {
     for state in DeliveryState::ALL {
-        assert_eq!(json!(state), state.key());
-        assert_eq!(state.key().parse(), Ok(state));
+        assert_eq!(json!(state), state.into_str());
+        assert_eq!(state.into_str().parse(), Ok(state));
     }
-    assert_eq!("lost".parse::<DeliveryState>(), Err(()));
+    assert_eq!("lost".parse::<DeliveryState>().ok(), None);
 }
 
 fn webhook_events() -> [EventDetail; 6] {

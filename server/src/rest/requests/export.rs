@@ -87,7 +87,7 @@ async fn export_requests(
 ) -> Result<Response, Problem> {
     let filter = RequestQuery {
         status: parse_status(query.status.as_deref())?.or(Some(StatusFilter::Decided)),
-        kind: parse_enum_param("type", query.kind.as_deref(), &ActionType::ALL.map(ActionType::word))?,
+        kind: parse_enum_param("type", query.kind.as_deref(), &ActionType::ALL.map(<&str>::from))?,
         requester: query.requester,
         project: query.project,
         cluster: query.cluster,

@@ -98,7 +98,7 @@ pub(super) async fn list(
 ) -> Result<Response, Problem> {
     let request_filter = RequestQuery {
         status: parse_status(filter.status.as_deref())?,
-        kind: parse_enum_param("type", filter.kind.as_deref(), &ActionType::ALL.map(ActionType::word))?,
+        kind: parse_enum_param("type", filter.kind.as_deref(), &ActionType::ALL.map(<&str>::from))?,
         can_approve: filter.can_approve,
         needs_me: filter.needs_me,
         requester: filter.requester,
@@ -109,7 +109,7 @@ pub(super) async fn list(
         stale: filter.stale,
         number: filter.number.map(validate_request_number).transpose()?,
         text: filter.q,
-        order: parse_enum_param("order", filter.order.as_deref(), &requests::Order::ALL.map(requests::Order::word))?
+        order: parse_enum_param("order", filter.order.as_deref(), &requests::Order::ALL.map(<&str>::from))?
             .unwrap_or_default(),
         ..RequestQuery::default()
     };
@@ -131,12 +131,13 @@ pub(super) fn parse_query(
     basis: Option<&str>,
 ) -> Result<RequestQuery, FieldErrors> {
     let date = parse_enum_param("date", date, &["opened", "ran"])?.unwrap_or_default();
-    let basis = parse_enum_param("basis", basis, &Vec::from_iter(ApprovalBasis::ALL.iter().map(|basis| basis.key())))?;
+    let basis =
+        parse_enum_param("basis", basis, &Vec::from_iter(ApprovalBasis::ALL.iter().map(|basis| basis.into_str())))?;
     Ok(RequestQuery { period, date, basis, ..filter })
 }
 
 pub(super) fn parse_status(text: Option<&str>) -> Result<Option<StatusFilter>, FieldErrors> {
-    let states = ["pending", "decided"].into_iter().chain(StateName::ALL.into_iter().skip(1).map(StateName::word));
+    let states = ["pending", "decided"].into_iter().chain(StateName::ALL.into_iter().skip(1).map(<&str>::from));
     parse_enum_param("status", text, &states.collect::<Vec<_>>())
 }
 

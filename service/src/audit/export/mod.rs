@@ -17,13 +17,13 @@ use crate::{Caller, Error, OrInternal, System};
 use governance::Permission;
 use governance::event::EventDetail;
 use jsonl::ExportVerification;
-use std::str::FromStr;
 
 /// Number of events scanned per transaction.
 const EXPORT_BATCH_SIZE: i64 = 1_000;
 
 /// The file format of an audit export.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::EnumString, strum::IntoStaticStr)]
+#[strum(serialize_all = "lowercase", const_into_str, ascii_case_insensitive)]
 pub enum Format {
     /// RFC 4180 CSV that is safe to open in a spreadsheet.
     Csv,
@@ -34,14 +34,6 @@ pub enum Format {
 impl Format {
     /// All formats, in display order.
     pub const ALL: [Self; 2] = [Self::Csv, Self::Jsonl];
-
-    /// Returns the identifier used in URLs and as the file extension.
-    pub const fn key(self) -> &'static str {
-        match self {
-            Self::Csv => "csv",
-            Self::Jsonl => "jsonl",
-        }
-    }
 
     pub const fn title(self) -> &'static str {
         match self {
@@ -55,13 +47,6 @@ impl Format {
             Self::Csv => "text/csv; charset=utf-8; header=present",
             Self::Jsonl => "application/jsonl; charset=utf-8",
         }
-    }
-}
-
-impl FromStr for Format {
-    type Err = ();
-    fn from_str(text: &str) -> Result<Self, ()> {
-        Self::ALL.into_iter().find(|format| format.key() == text).ok_or(())
     }
 }
 
@@ -169,7 +154,7 @@ pub(super) async fn begin_as(
         }
     };
     Ok(Export {
-        file_name: format!("countersign-audit-{}-{day}.{}", organization.slug, format.key()),
+        file_name: format!("countersign-audit-{}-{day}.{}", organization.slug, format.into_str()),
         format,
         store: system.store.clone(),
         writer,

@@ -150,7 +150,7 @@ impl Addressee<'_> {
         }
         let state = request.state_at(now);
         let stored = notifications::for_requests(tx, &caller, [id]).await?;
-        let notification = stored.into_iter().find(|notification| notification.kind == kind.key());
+        let notification = stored.into_iter().find(|notification| notification.kind == kind.into_str());
         let is_actionable = kind.asks_for_approval();
         let is_needed = is_actionable && state == StateName::Pending && request.needs_member(row.member, roster);
         let verdict = request.reviews.iter().find(|review| review.by == row.member).map(|review| review.verdict);

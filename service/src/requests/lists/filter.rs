@@ -30,10 +30,10 @@ pub enum StatusFilter {
 impl FromStr for StatusFilter {
     type Err = ();
     fn from_str(text: &str) -> Result<Self, ()> {
-        match text {
+        match text.to_ascii_lowercase().as_str() {
             "pending" => Ok(Self::Pending),
             "decided" => Ok(Self::Decided),
-            _ => text.parse().map(Self::Only),
+            _ => text.parse().map(Self::Only).map_err(|_| ()),
         }
     }
 }
@@ -115,24 +115,13 @@ pub struct RequestQuery {
 }
 
 /// The time of a request that a period selects by.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, strum::EnumString)]
+#[strum(serialize_all = "lowercase", ascii_case_insensitive)]
 pub enum RequestDate {
     #[default]
     Opened,
     /// The time of the claim. Requests that didn't run never match.
     Ran,
-}
-
-impl FromStr for RequestDate {
-    type Err = ();
-
-    fn from_str(text: &str) -> Result<Self, ()> {
-        match text {
-            "opened" => Ok(Self::Opened),
-            "ran" => Ok(Self::Ran),
-            _ => Err(()),
-        }
-    }
 }
 
 impl RequestQuery {

@@ -8,21 +8,13 @@ use governance::audit::{PublicKey, SigningKey, TrustedKeys};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, Set};
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum SecretLocation {
     /// In the key's database row.
     Database,
     /// In a file outside the database.
     File,
-}
-
-impl SecretLocation {
-    const fn as_str(self) -> &'static str {
-        match self {
-            Self::Database => "database",
-            Self::File => "file",
-        }
-    }
 }
 
 /// Returns all current and earlier public keys. Unreadable keys are skipped, so their checkpoints appear signed by an
@@ -35,7 +27,7 @@ pub async fn known_keys(tx: &Tx) -> Result<TrustedKeys, Error> {
 /// Loads the signing key whose secret is in the database, if any. The inner `Err` says why the secret is unusable, in a
 /// sentence without a full stop.
 pub async fn load_signing_key(tx: &Tx) -> Result<Result<Option<SigningKey>, String>, Error> {
-    let in_database = audit_keys::Column::Place.eq(SecretLocation::Database.as_str());
+    let in_database = audit_keys::Column::Place.eq(SecretLocation::Database.into_str());
     let Some(row) = audit_keys::Entity::find().filter(in_database).one(&**tx).await? else { return Ok(Ok(None)) };
     let Some(text) = row.secret.map(|secret| tx.open(&secret)).transpose()?.filter(|secret| !secret.is_empty()) else {
         return Ok(Err(t!(audit.secret_gone, id = row.id)));
@@ -66,7 +58,7 @@ pub async fn insert_key(tx: &Tx, key: &SigningKey, location: SecretLocation, now
         secret: Set((location == SecretLocation::Database)
             .then(|| tx.seal(&hex::encode(key.to_bytes())))
             .transpose()?),
-        place: Set(location.as_str().to_owned()),
+        place: Set(location.into_str().to_owned()),
         created_at: Set(now),
     };
     audit_keys::Entity::insert(row).exec_without_returning(&**tx).await?;
@@ -80,6 +72,6 @@ pub(crate) async fn has_stored_secret(tx: &Tx) -> Result<bool, Error> {
 /// Deletes the secret half of the key in the database. Its public half still verifies what it has signed.
 pub(crate) async fn delete_stored_secret(tx: &Tx) -> Result<(), Error> {
     let update = audit_keys::Entity::update_many().col_expr(audit_keys::Column::Secret, Expr::value(None::<String>));
-    update.col_expr(audit_keys::Column::Place, Expr::value(SecretLocation::File.as_str())).exec(&**tx).await?;
+    update.col_expr(audit_keys::Column::Place, Expr::value(SecretLocation::File.into_str())).exec(&**tx).await?;
     Ok(())
 }

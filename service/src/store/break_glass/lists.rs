@@ -69,7 +69,7 @@ pub async fn bypassed_requests(
         .filter(requests::Column::OrganizationId.eq(organization.0))
         .filter(requests::Column::SessionId.eq(session.0));
     if only_approved {
-        query = query.filter(requests::Column::State.eq(StateName::Approved.word()));
+        query = query.filter(requests::Column::State.eq(StateName::Approved.into_str()));
     }
     let ids: Vec<Uuid> = query
         .select_only()

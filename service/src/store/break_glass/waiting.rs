@@ -21,7 +21,7 @@ fn select_open(organization: OrganizationId) -> Select<Entity> {
         .select_only()
         .column(C::Id)
         .filter(C::OrganizationId.eq(organization.0))
-        .filter(C::State.is_in([StateName::Pending, StateName::Approved].map(StateName::word)))
+        .filter(C::State.is_in([StateName::Pending, StateName::Approved].map(<&str>::from)))
         .filter(likely(C::SessionId.is_null()))
 }
 
@@ -48,7 +48,7 @@ pub async fn waiting_near(tx: &Tx, reader: Reader, grant: &Grant, now: Timestamp
     let is_near = Condition::all()
         .add(C::Action.is_in(grant.actions.iter().map(|action| action.key().to_owned())))
         .add(grant.scope.iter().map(is_in).fold(Condition::any(), Condition::add))
-        .add(Condition::any().add(C::State.eq(StateName::Pending.word())).add(C::WaitState.is_not_null()))
+        .add(Condition::any().add(C::State.eq(StateName::Pending.into_str())).add(C::WaitState.is_not_null()))
         .add(C::Deadline.gt(now));
     let query = select_open(reader.organization).column(C::Number).expr_as(Expr::cust(COUNTS_AS), "counts_as");
     let query = query.filter(likely(is_near));

@@ -16,7 +16,7 @@ use sea_orm::{
     QueryOrder, QueryResult, QuerySelect, QueryTrait,
 };
 
-const RUNNING_STAGES: [&str; 2] = [Stage::Claimed.word(), Stage::Run.word()];
+const RUNNING_STAGES: [&str; 2] = [Stage::Claimed.into_str(), Stage::Run.into_str()];
 
 /// See the entity `gate_changes` for the fields.
 #[derive(Clone, Debug, PartialEq, Eq)]

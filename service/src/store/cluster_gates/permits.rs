@@ -20,8 +20,9 @@ use uuid::Uuid;
 pub const ACCESS_HOLDER: &str = "access";
 
 /// The stages of a permit, and what happens when each is due.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, strum::IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum Stage {
     /// A draft that further denied changes join. It becomes a request.
     Gathering,
@@ -37,16 +38,6 @@ pub enum Stage {
 }
 
 impl Stage {
-    pub(in crate::store) const fn word(self) -> &'static str {
-        match self {
-            Self::Gathering => "gathering",
-            Self::Blocked => "blocked",
-            Self::Requested => "requested",
-            Self::Claimed => "claimed",
-            Self::Run => "run",
-        }
-    }
-
     pub const fn is_draft(self) -> bool {
         matches!(self, Self::Gathering | Self::Blocked)
     }
@@ -99,7 +90,7 @@ impl Permit {
             cluster_id: self.cluster.0,
             holder: self.holder.clone(),
             member_id: self.member.0,
-            stage: self.stage.word().to_owned(),
+            stage: self.stage.into_str().to_owned(),
             is_break_glass: self.is_break_glass,
             size: i64::try_from(self.size).or_internal()?,
             count: self.count,
@@ -131,7 +122,7 @@ pub async fn find(tx: &Tx, organization: OrganizationId, id: RequestId) -> Resul
 
 /// Returns the permits for `like` that can end before their time: those of break-glass, of runs, and for access.
 pub async fn find_revocable(tx: &Tx, like: &Permit, now: Timestamp) -> Result<Vec<Permit>, Error> {
-    let is_held = C::Holder.eq(&like.holder).and(C::IsBreakGlass.eq(true).or(C::Stage.eq(Stage::Run.word())));
+    let is_held = C::Holder.eq(&like.holder).and(C::IsBreakGlass.eq(true).or(C::Stage.eq(Stage::Run.into_str())));
     let is_access = C::Holder.eq(ACCESS_HOLDER).and(C::MemberId.eq(like.member.0));
     let query = Entity::find().filter(C::ClusterId.eq(like.cluster.0)).filter(is_held.or(is_access));
     query.filter(C::DueAt.gt(now)).all(&**tx).await?.into_iter().map(Permit::from_row).collect()
@@ -143,8 +134,8 @@ pub async fn find_approved(tx: &Tx, like: &Permit, limit: u64) -> Result<Vec<(Re
     let request = Entity::belongs_to(requests::Entity).from(C::Id).to(R::Id);
     let query = Entity::find().select_only().column(C::Id).column(R::Number).join(JoinType::InnerJoin, request.into());
     let query = query.filter(C::ClusterId.eq(like.cluster.0)).filter(C::Holder.eq(&like.holder));
-    let query = query.filter(C::Stage.ne(Stage::Run.word()));
-    let query = query.filter(R::State.is_in([StateName::Approved.word(), StateName::Executing.word()]));
+    let query = query.filter(C::Stage.ne(Stage::Run.into_str()));
+    let query = query.filter(R::State.is_in([StateName::Approved.into_str(), StateName::Executing.into_str()]));
     let rows: Vec<(Uuid, i64)> = query.order_by_desc(R::Number).limit(limit).into_tuple().all(&**tx).await?;
     Ok(rows.into_iter().map(|(id, number)| (RequestId(id), number)).collect())
 }
@@ -177,7 +168,7 @@ pub async fn find_gathering(
 ) -> Result<Option<Permit>, Error> {
     let query = Entity::find().filter(C::ClusterId.eq(cluster.0)).filter(C::Holder.eq(holder));
     let row = query
-        .filter(C::Stage.eq(Stage::Gathering.word()))
+        .filter(C::Stage.eq(Stage::Gathering.into_str()))
         .filter(C::DueAt.gt(now))
         .order_by_desc(C::Id)
         .one(&**tx)
@@ -188,7 +179,7 @@ pub async fn find_gathering(
 /// Counts a member's drafts and pending requests at a gate.
 pub async fn count_waiting(tx: &Tx, cluster: ClusterId, member: MemberId) -> Result<u64, Error> {
     let request = Entity::belongs_to(requests::Entity).from(C::Id).to(requests::Column::Id);
-    let waits = requests::Column::Id.is_null().or(requests::Column::State.eq(StateName::Pending.word()));
+    let waits = requests::Column::Id.is_null().or(requests::Column::State.eq(StateName::Pending.into_str()));
     let query = Entity::find().join(JoinType::LeftJoin, request.into()).filter(waits);
     Ok(query.filter(C::ClusterId.eq(cluster.0)).filter(C::MemberId.eq(member.0)).count(&**tx).await?)
 }
@@ -221,7 +212,7 @@ pub async fn find_runs(
         .column(claims::Column::ClaimedAt)
         .join(JoinType::InnerJoin, claim.into())
         .filter(R::OrganizationId.eq(permit.organization.0))
-        .filter(R::State.eq(StateName::Executing.word()))
+        .filter(R::State.eq(StateName::Executing.into_str()))
         .filter(R::PlaceClusterId.is_in(clusters.into_iter().map(|id| id.0)).or(is_mapped))
         .filter(R::Admission.is_null())
         .filter(claims::Column::ClaimedBy.eq(permit.member.0))

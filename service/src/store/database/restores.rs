@@ -78,7 +78,7 @@ pub(crate) async fn end_access_before(tx: &Tx, at: Timestamp) -> Result<(), Erro
     account_links::Entity::delete_many().filter(account_links::Column::CreatedAt.lte(at)).exec(&**tx).await?;
     setup_links::Entity::delete_many().exec(&**tx).await?;
     let permits = gate_permits::Entity::update_many().col_expr(gate_permits::Column::DueAt, Expr::value(at));
-    permits.filter(gate_permits::Column::Stage.eq(Stage::Claimed.word())).exec(&**tx).await?;
+    permits.filter(gate_permits::Column::Stage.eq(Stage::Claimed.into_str())).exec(&**tx).await?;
     Ok(())
 }
 
@@ -91,7 +91,7 @@ pub(crate) async fn list_unacknowledged(
     use executions::Column as E;
     let sent = executions::Entity::find()
         .filter(E::OrganizationId.eq(organization.0))
-        .filter(E::State.eq(ExecutionState::Sent.word()));
+        .filter(E::State.eq(ExecutionState::Sent.into_str()));
     let ids: Vec<Uuid> =
         sent.filter(E::CreatedAt.lte(at)).select_only().column(E::RequestId).into_tuple().all(&**tx).await?;
     Ok(ids.into_iter().map(RequestId).collect())
@@ -106,7 +106,7 @@ pub(crate) async fn list_approved(
 ) -> Result<Vec<Request>, Error> {
     let approved = request_rows::Entity::find()
         .filter(R::OrganizationId.eq(reader.organization.0))
-        .filter(R::State.eq(StateName::Approved.word()))
+        .filter(R::State.eq(StateName::Approved.into_str()))
         .filter(R::Deadline.gt(now))
         .filter(R::OpenedAt.lte(restore.at))
         .order_by_asc(R::Number);

@@ -9,7 +9,8 @@ use governance::ids::LoginId;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, Set};
 use uuid::Uuid;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum LinkPurpose {
     /// Choosing a new password.
     Password,
@@ -17,16 +18,6 @@ pub enum LinkPurpose {
     Email,
     /// Logging in when no single sign-on provider works.
     Login,
-}
-
-impl LinkPurpose {
-    const fn key(self) -> &'static str {
-        match self {
-            Self::Password => "password",
-            Self::Email => "email",
-            Self::Login => "login",
-        }
-    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -47,7 +38,7 @@ pub async fn insert(
     let row = account_links::ActiveModel {
         id: Set(Uuid::now_v7()),
         login_id: Set(link.login.0),
-        purpose: Set(purpose.key().to_owned()),
+        purpose: Set(purpose.into_str().to_owned()),
         secret_hash: Set(hash.to_owned()),
         email: Set(link.email.clone()),
         made_by: Set(None),
@@ -67,7 +58,7 @@ pub async fn replace(
     now: Timestamp,
 ) -> Result<(), Error> {
     let older = account_links::Entity::delete_many().filter(C::LoginId.eq(link.login.0));
-    older.filter(C::Purpose.eq(purpose.key())).exec(&**tx).await?;
+    older.filter(C::Purpose.eq(purpose.into_str())).exec(&**tx).await?;
     insert(tx, purpose, link, hash, now).await
 }
 
@@ -75,7 +66,7 @@ pub async fn replace(
 pub async fn find(tx: &Tx, purpose: LinkPurpose, hash: &str, now: Timestamp) -> Result<Option<AccountLink>, Error> {
     let query = account_links::Entity::find()
         .filter(C::SecretHash.eq(hash))
-        .filter(C::Purpose.eq(purpose.key()))
+        .filter(C::Purpose.eq(purpose.into_str()))
         // A link that a member made for a colleague would let them approve as that colleague.
         .filter(C::MadeBy.is_null())
         .filter(C::ExpiresAt.gt(now));
@@ -89,7 +80,7 @@ pub async fn find(tx: &Tx, purpose: LinkPurpose, hash: &str, now: Timestamp) -> 
 /// Deletes a link so that it works only once. Returns whether it existed.
 pub async fn consume(tx: &Tx, purpose: LinkPurpose, hash: &str) -> Result<bool, Error> {
     let delete = account_links::Entity::delete_many().filter(C::SecretHash.eq(hash));
-    Ok(delete.filter(C::Purpose.eq(purpose.key())).exec(&**tx).await?.rows_affected == 1)
+    Ok(delete.filter(C::Purpose.eq(purpose.into_str())).exec(&**tx).await?.rows_affected == 1)
 }
 
 pub async fn delete_for_login(tx: &Tx, login: LoginId) -> Result<(), Error> {

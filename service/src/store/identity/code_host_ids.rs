@@ -48,7 +48,7 @@ pub async fn pin(
         let row = Model {
             id: Uuid::now_v7(),
             organization_id: organization.0,
-            host: pipeline.host.word().to_owned(),
+            host: pipeline.host.into_str().to_owned(),
             issuer: pipeline.issuer.clone(),
             kind: kind_to_str(named.kind).to_owned(),
             name: named.name.clone(),

@@ -66,7 +66,7 @@ pub(crate) async fn save(tx: &Tx, token: &CodeHostToken) -> Result<(), Error> {
     let row = Model {
         organization_id: token.organization.0,
         issuer: token.issuer.clone(),
-        host: token.host.word().to_owned(),
+        host: token.host.into_str().to_owned(),
         token: tx.seal(token.secret.expose_secret())?,
         account_id: i64::try_from(token.account_id).or_internal()?,
         account_name: token.account_name.clone(),

@@ -38,7 +38,7 @@ fn from_row(tx: &Tx, row: factors::Model) -> Result<StoredFactor, Error> {
     Ok(StoredFactor {
         id: row.id,
         login: LoginId(row.login_id),
-        factor: row.kind.parse().map_err(|()| Error::internal("an unknown kind of second factor"))?,
+        factor: row.kind.parse().map_err(|_| Error::internal("an unknown kind of second factor"))?,
         name: row.name,
         credential: row.credential,
         key: tx.open(&row.key)?,
@@ -75,7 +75,7 @@ pub async fn insert(tx: &Tx, new: &StoredFactor) -> Result<(), Error> {
     let row = factors::Model {
         id: new.id,
         login_id: new.login.0,
-        kind: new.factor.word().to_owned(),
+        kind: new.factor.into_str().to_owned(),
         name: new.name.clone(),
         credential: new.credential.clone(),
         // A passkey's key is public, and must outlive a lost key.

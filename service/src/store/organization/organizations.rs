@@ -58,7 +58,7 @@ pub async fn insert(
         timezone: Set(settings.timezone.name().to_owned()),
         request_ttl_seconds: Set(settings.request_ttl.num_seconds()),
         approval_ttl_seconds: Set(settings.approval_ttl.num_seconds()),
-        superseding: Set(settings.superseding.word().to_owned()),
+        superseding: Set(settings.superseding.into_str().to_owned()),
         request_sequence: Set(0),
         event_sequence: Set(0),
         event_at: Set(None),
@@ -111,7 +111,7 @@ pub async fn update(tx: &Tx, id: OrganizationId, name: &str, settings: &Settings
         .col_expr(organizations::Column::Name, Expr::value(name))
         .col_expr(organizations::Column::RequestTtlSeconds, Expr::value(settings.request_ttl.num_seconds()))
         .col_expr(organizations::Column::ApprovalTtlSeconds, Expr::value(settings.approval_ttl.num_seconds()))
-        .col_expr(organizations::Column::Superseding, Expr::value(settings.superseding.word()))
+        .col_expr(organizations::Column::Superseding, Expr::value(settings.superseding.into_str()))
         .filter(organizations::Column::Id.eq(id.0))
         .exec(&**tx)
         .await?;

@@ -72,7 +72,7 @@ pub(crate) struct OldestUnsent {
 pub(crate) async fn oldest_unsent(tx: &Tx) -> Result<OldestUnsent, Error> {
     let has_next_attempt = || Expr::col("next_at").gt(Timestamp::UNIX_EPOCH);
     // Until its claim, a request waits by the rules.
-    let claimed = executions::Entity::find().filter(executions::Column::State.eq(ExecutionState::Sent.word()));
+    let claimed = executions::Entity::find().filter(executions::Column::State.eq(ExecutionState::Sent.into_str()));
     let claimed = claimed.filter(has_next_attempt()).select_only().column(executions::Column::RequestId).into_query();
     let claims = claims::Entity::find().filter(claims::Column::RequestId.in_subquery(claimed));
     Ok(OldestUnsent {

@@ -88,7 +88,7 @@ fn to_row(tx: &Tx, webhook: &Webhook) -> Result<webhooks::Model, Error> {
         id: webhook.id.0,
         organization_id: webhook.organization.0,
         name: webhook.name.clone(),
-        format: webhook.format.key().to_owned(),
+        format: webhook.format.into_str().to_owned(),
         url: tx.seal(&webhook.url)?,
         events: json::serialize(&webhook.events)?,
         secret,
@@ -99,7 +99,7 @@ fn to_row(tx: &Tx, webhook: &Webhook) -> Result<webhooks::Model, Error> {
         created_at: webhook.created_at,
         paused_until: webhook.paused_until,
         cdevents: webhook.cdevents.key().to_owned(),
-        chat: webhook.chat.key().to_owned(),
+        chat: webhook.chat.into_str().to_owned(),
         targets: (!webhook.targets.is_empty()).then(|| json::serialize(&webhook.targets)).transpose()?,
     })
 }
@@ -197,7 +197,7 @@ pub async fn count_deliveries(
         .column(deliveries::Column::WebhookId)
         .column_as(deliveries::Column::Id.count(), "number")
         .filter(deliveries::Column::OrganizationId.eq(organization.0))
-        .filter(deliveries::Column::State.eq(state.key()))
+        .filter(deliveries::Column::State.eq(state.into_str()))
         .group_by(deliveries::Column::WebhookId)
         .into_tuple()
         .all(&**tx)

@@ -217,10 +217,10 @@ pub async fn bind(tx: &Tx, organization: OrganizationId, binding: &Binding, now:
         id: Set(binding.id.0),
         organization_id: Set(organization.0),
         policy_id: Set(binding.policy.0),
-        level: Set(binding.place.scope().word().to_owned()),
+        level: Set(binding.place.scope().into_str().to_owned()),
         resource_id: Set(resource),
         resource_key: Set(key),
-        mode: Set(binding.mode.word().to_owned()),
+        mode: Set(binding.mode.into_str().to_owned()),
         created_at: Set(now),
     };
     row.insert(&**tx).await?;
@@ -230,7 +230,7 @@ pub async fn bind(tx: &Tx, organization: OrganizationId, binding: &Binding, now:
 pub async fn set_mode(tx: &Tx, id: BindingId, mode: Mode) -> Result<(), Error> {
     if let Some(row) = bindings::Entity::find_by_id(id.0).one(&**tx).await? {
         let mut row = row.into_active_model();
-        row.mode = Set(mode.word().to_owned());
+        row.mode = Set(mode.into_str().to_owned());
         row.update(&**tx).await?;
     }
     Ok(())

@@ -80,7 +80,7 @@ impl ReplayPeriod {
             .and_where(
                 Expr::col((requests::Entity, requests::Column::Id)).equals((events::Entity, events::Column::RequestId)),
             )
-            .and_where(Expr::col((requests::Entity, requests::Column::Gate)).eq(Gate::Pending.word()))
+            .and_where(Expr::col((requests::Entity, requests::Column::Gate)).eq(Gate::Pending.into_str()))
             .and_where(Expr::col((requests::Entity, requests::Column::OpenedAt)).gte(self.since))
             .to_owned();
         self.select_events(kind)
@@ -192,7 +192,7 @@ impl ReplayReader {
         if let Some(policy) = self.policy {
             relevant = relevant.add(Expr::exists(select_policy_applied(policy)));
         }
-        let condition = Condition::all().add(requests::Column::Gate.eq(Gate::Pending.word())).add(relevant);
+        let condition = Condition::all().add(requests::Column::Gate.eq(Gate::Pending.into_str())).add(relevant);
         Expr::case(condition, Expr::col((requests::Entity, requests::Column::Matched))).into()
     }
 
@@ -211,11 +211,11 @@ impl ReplayReader {
             is_at_gate,
             requester: MemberId(row.requester_id),
             opened_at,
-            gated: gate == Gate::Pending.word() && stored.as_ref().is_none_or(|stored| stored.has_enforced_policy),
+            gated: gate == Gate::Pending.into_str() && stored.as_ref().is_none_or(|stored| stored.has_enforced_policy),
             then: stored.and_then(|stored| stored.past_effect),
         };
         let assessment = crate::store::requests::parse_assessment(assessment.as_deref())?;
-        Ok(ReplayRow { request, assessment, is_bypassed: gate == Gate::Bypassed.word() })
+        Ok(ReplayRow { request, assessment, is_bypassed: gate == Gate::Bypassed.into_str() })
     }
 
     fn summarize_policies(&mut self, text: String) -> Result<MatchedPolicySummary, Error> {

@@ -36,7 +36,7 @@ pub(crate) async fn load_history(
     let Some(artifact) = request.artifact() else { return Ok(Some(history)) };
     let related = request.related_actions();
     if let Some(target) = request.target.environment {
-        let succeeded = finished(target, &artifact, &related).filter(C::State.eq(StateName::Succeeded.word()));
+        let succeeded = finished(target, &artifact, &related).filter(C::State.eq(StateName::Succeeded.into_str()));
         let succeeded = succeeded.order_by_desc(C::Number);
         history.on_target = load_runs(tx, succeeded, 1).await?.first().map(EnvironmentRun::summary);
     }
@@ -133,7 +133,7 @@ async fn last_artifact(
     let query = in_environment(environment, actions)
         .expr(artifact_column())
         .filter(C::OrganizationId.eq(organization.0))
-        .filter(C::State.eq(StateName::Succeeded.word()))
+        .filter(C::State.eq(StateName::Succeeded.into_str()))
         .order_by_desc(C::Number);
     // Requests without a payload share one digest, which names no artifact.
     let last: Option<String> = query.into_tuple().one(&**tx).await?;

@@ -116,7 +116,7 @@ pub(crate) async fn siblings(
             && other.environment_id == request.target.environment.map(|id| id.0)
             && other.digest != request.digest.to_string()
             && (other.action == Action::RollbackExecute.key()) == (request.action == Action::RollbackExecute)
-            && COUNTING_STATES.iter().any(|state| state.word() == other.state)
+            && COUNTING_STATES.iter().any(|state| state.into_str() == other.state)
     };
     let reasons = rows.iter().map(|other| other.reason.as_str());
     let legs = LegsInReasons::from_reasons(reasons.chain([request.reason.as_str()]));
@@ -242,7 +242,7 @@ pub(crate) async fn mark_as_siblings(tx: &Tx, ids: &[Uuid]) -> Result<(), Error>
         .expr(Expr::value(1))
         .from(requests::Entity)
         .and_where(requests::Column::Id.into_expr().equals((Entity, C::RequestId)))
-        .and_where(requests::Column::State.is_in([StateName::Pending, StateName::Approved].map(StateName::word)))
+        .and_where(requests::Column::State.is_in([StateName::Pending, StateName::Approved].map(<&str>::from)))
         .take();
     for ids in ids.chunks(MAX_ROWS_PER_STATEMENT) {
         let update = update(ComparisonState::Done(&Err(BaseDoubt::SeveralPayloads)))?;

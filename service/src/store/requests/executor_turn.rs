@@ -89,7 +89,7 @@ async fn list_unfinished(tx: &Tx, loaded: &LoadedRequest) -> Result<Vec<Unfinish
     let mut all = Vec::new();
     for (id, number, action, state, session) in found {
         let turn = ExecutorTurn::new(number.unsigned_abs(), action.parse().or_internal()?, session.is_some());
-        all.push(Unfinished { id: RequestId(id), turn, is_running: state == StateName::Executing.word() });
+        all.push(Unfinished { id: RequestId(id), turn, is_running: state == StateName::Executing.into_str() });
     }
     all.sort_by_key(|one| one.turn);
     Ok(all)

@@ -32,7 +32,7 @@ pub(crate) async fn running_accesses(tx: &Tx) -> Result<Vec<(OrganizationId, Req
     let rows: Vec<(Uuid, Uuid)> = requests::Entity::find()
         .select_only()
         .columns([R::OrganizationId, R::Id])
-        .filter(R::State.eq(StateName::Executing.word()))
+        .filter(R::State.eq(StateName::Executing.into_str()))
         .filter(R::Admission.is_not_null())
         .filter(R::ActionDefinition.is_not_null())
         .into_tuple()

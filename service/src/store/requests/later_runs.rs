@@ -149,7 +149,7 @@ async fn find_candidates(
             .join(JoinType::LeftJoin, summary_of_request())
     };
     let running =
-        select(false).filter(C::OrganizationId.eq(organization.0)).filter(C::State.eq(StateName::Executing.word()));
+        select(false).filter(C::OrganizationId.eq(organization.0)).filter(C::State.eq(StateName::Executing.into_str()));
     let passed_ids = passes::select_since(environment, success_of_base(base));
     let passed = select(true).filter(C::Id.in_subquery(passed_ids.into_query()));
     let all = running.into_query().union(UnionType::All, passed.into_query()).take();

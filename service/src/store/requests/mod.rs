@@ -346,7 +346,7 @@ pub async fn insert(
         number: Set(i64::try_from(request.number).or_internal()?),
         action: Set(request.action.key().to_owned()),
         action_definition: Set(has_own_definition.then(|| json::serialize(&*request.definition)).transpose()?),
-        kind: Set(request.definition.kind.word().to_owned()),
+        kind: Set(request.definition.kind.into_str().to_owned()),
         risk_rank: Set(risk_rank(request.definition.risk)),
         project_id: Set(request.target.project.map(|id| id.0)),
         environment_id: Set(request.target.environment.map(|id| id.0)),
@@ -358,10 +358,10 @@ pub async fn insert(
         token_id: Set(request.token.map(|id| id.0)),
         reason: Set(request.reason.clone()),
         digest: Set(request.digest.to_string()),
-        gate: Set(request.gate.word().to_owned()),
+        gate: Set(request.gate.into_str().to_owned()),
         session_id: Set(request.session.map(|id| id.0)),
         matched: Set(json::serialize(&request.matched)?),
-        state: Set(request.state.name().word().to_owned()),
+        state: Set(request.state.name().into_str().to_owned()),
         state_detail: Set(json::serialize(&request.state)?),
         deadline: Set(request.state.deadline()),
         opened_at: Set(request.opened_at),
@@ -478,7 +478,7 @@ pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &
         })
         // Setting a column rewrites its indexes, even if the value is the same.
         .apply_if((request.state != loaded.request.state).then_some(&request.state), |update, state| {
-            let update = update.col_expr(requests::Column::State, Expr::value(state.name().word()));
+            let update = update.col_expr(requests::Column::State, Expr::value(state.name().into_str()));
             update.col_expr(requests::Column::Deadline, Expr::value(state.deadline()))
         })
         .col_expr(requests::Column::StateDetail, Expr::value(json::serialize(&request.state)?))
@@ -553,9 +553,9 @@ async fn record_reviews(tx: &Tx, before: &Request, after: &Request) -> Result<()
             verdict: Set(verdict_key(review).to_owned()),
             comment: Set(review.comment.clone()),
             at: Set(review.at),
-            confirmed: Set(review.confirmed.map(|factor| factor.word().to_owned())),
+            confirmed: Set(review.confirmed.map(|factor| factor.into_str().to_owned())),
             on_behalf_of: Set(review.on_behalf_of.map(|id| id.0)),
-            via: Set(review.via.map(|channel| channel.word().to_owned())),
+            via: Set(review.via.map(|channel| channel.into_str().to_owned())),
         };
         tx.write_later(reviews::Entity::insert(row)).await?;
     }
@@ -654,7 +654,7 @@ pub(crate) async fn open_for_resource(
     };
     let query = requests::Entity::find()
         .filter(requests::Column::OrganizationId.eq(organization.0))
-        .filter(requests::Column::State.is_in([StateName::Pending, StateName::Approved].map(StateName::word)))
+        .filter(requests::Column::State.is_in([StateName::Pending, StateName::Approved].map(<&str>::from)))
         .filter(names_it.or(changes_policies));
     let mut ids = Vec::from_iter(fetch_ids(tx, query).await?.into_iter().map(|(_, id)| id));
     ids.sort();
@@ -678,7 +678,7 @@ pub(super) async fn fetch_ids(
 /// Builds the query for [`due`].
 pub fn select_due(now: Timestamp, limit: u64) -> Select<requests::Entity> {
     requests::Entity::find()
-        .filter(requests::Column::State.is_in([StateName::Pending, StateName::Approved].map(StateName::word)))
+        .filter(requests::Column::State.is_in([StateName::Pending, StateName::Approved].map(<&str>::from)))
         .filter(requests::Column::Deadline.lte(now))
         .order_by_asc(requests::Column::Deadline)
         .limit(limit)
@@ -687,6 +687,6 @@ pub fn select_due(now: Timestamp, limit: u64) -> Select<requests::Entity> {
 /// Builds a query for the requests in `state` that have at least one review.
 pub fn select_with_reviews(state: StateName) -> Select<requests::Entity> {
     requests::Entity::find()
-        .filter(requests::Column::State.eq(state.word()))
+        .filter(requests::Column::State.eq(state.into_str()))
         .filter(correlated_exists(select_reviews()))
 }

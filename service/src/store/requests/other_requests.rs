@@ -75,7 +75,7 @@ async fn has_waiting_rollback(tx: &Tx, organization: OrganizationId, environment
         .select_only()
         .column(C::Number)
         .filter(C::OrganizationId.eq(organization.0))
-        .filter(C::State.is_in([StateName::Pending.word(), StateName::Approved.word()]))
+        .filter(C::State.is_in([StateName::Pending.into_str(), StateName::Approved.into_str()]))
         .filter(C::EnvironmentId.eq(environment))
         .filter(C::Action.is_in(actions.iter().map(Action::key)).or(C::RollsBackTo.is_not_null()));
     Ok(waiting.into_tuple::<i64>().one(&**tx).await?.is_some())
@@ -93,7 +93,7 @@ pub(crate) async fn has_running_release(
         .select_only()
         .column(C::Id)
         .filter(C::OrganizationId.eq(organization.0))
-        .filter(C::State.eq(StateName::Executing.word()))
+        .filter(C::State.eq(StateName::Executing.into_str()))
         .filter(C::EnvironmentId.eq(environment.0))
         .filter(likely(C::Action.is_in(RELEASE_ACTIONS.iter().map(Action::key))));
     let their_claims = claims::Entity::find().filter(claims::Column::RequestId.in_subquery(running.into_query()));
@@ -161,8 +161,8 @@ pub(crate) async fn find_rejected(
         .filter(on_target(request.target))
         .filter(C::Number.gt(i64::try_from(rejected.number).or_internal()?))
         .filter(C::Digest.eq(request.digest.to_string()))
-        .filter(likely(C::State.eq(StateName::Succeeded.word())))
-        .filter(likely(C::Basis.eq(ApprovalBasis::Approved.key())));
+        .filter(likely(C::State.eq(StateName::Succeeded.into_str())))
+        .filter(likely(C::Basis.eq(ApprovalBasis::Approved.into_str())));
     let is_overruled = overruling.into_tuple::<Uuid>().one(&**tx).await?.is_some();
     Ok((!is_overruled).then_some(rejected))
 }

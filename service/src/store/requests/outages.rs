@@ -25,7 +25,7 @@ pub(crate) async fn outdate_covered(
         .select_only()
         .column(C::Id)
         .filter(C::OrganizationId.eq(organization.0))
-        .filter(C::State.is_in([StateName::Pending, StateName::Approved].map(StateName::word)))
+        .filter(C::State.is_in([StateName::Pending, StateName::Approved].map(<&str>::from)))
         .into_tuple()
         .all(&**tx)
         .await?;

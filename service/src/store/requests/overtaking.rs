@@ -29,12 +29,12 @@ pub(in crate::store) async fn after_success(
         (None, None) => return Ok(()),
     };
     // Hundreds of overtaken requests can be pending. They get their new base later, from `comparisons::catch_up`.
-    let is_current = C::OvertakenById.is_null().or(C::State.eq(StateName::Approved.word()));
+    let is_current = C::OvertakenById.is_null().or(C::State.eq(StateName::Approved.into_str()));
     let query = contenders::select(before.organization)
         .column(C::OvertakenById)
         .column(change_summaries::Column::Outline)
         .join(JoinType::LeftJoin, comparisons::summary_of_request())
-        .filter(C::State.is_in([StateName::Pending, StateName::Approved].map(StateName::word)))
+        .filter(C::State.is_in([StateName::Pending, StateName::Approved].map(<&str>::from)))
         .filter(is_on_target)
         .filter(is_current);
     let open = tx.query_all(&query.into_query()).await?;

@@ -45,7 +45,7 @@ pub(crate) async fn open_on_target(
         None => names_target(plan.target),
     };
     let query = contenders::select(organization)
-        .filter(C::State.is_in([StateName::Pending, StateName::Approved].map(StateName::word)))
+        .filter(C::State.is_in([StateName::Pending, StateName::Approved].map(<&str>::from)))
         .filter(likely(is_same_target.add(C::Action.eq(plan.action.key()))));
     let mut found = contenders::fetch(tx, query, now).await?;
     found.sort_by_key(|contender| contender.number);

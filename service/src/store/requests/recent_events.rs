@@ -66,7 +66,7 @@ fn claims_of_running_requests(organization: OrganizationId) -> Condition {
         .select_only()
         .column(requests::Column::Id)
         .filter(requests::Column::OrganizationId.eq(organization.0))
-        .filter(requests::Column::State.eq(StateName::Executing.word()));
+        .filter(requests::Column::State.eq(StateName::Executing.into_str()));
     Condition::all()
         .add(Column::RequestId.in_subquery(running.into_query()))
         .add(likely(Column::Kind.eq(EventKind::RequestClaimed.key())))

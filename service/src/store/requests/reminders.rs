@@ -27,7 +27,7 @@ pub async fn load_sent(
     }
     let rows = request_reminders::Entity::find().filter(request_reminders::Column::RequestId.is_in(ids));
     for row in rows.all(&**tx).await? {
-        let stage = row.stage.parse().map_err(|()| Error::internal("a stored reminder has an unknown stage"))?;
+        let stage = row.stage.parse().map_err(|_| Error::internal("a stored reminder has an unknown stage"))?;
         let version = u32::try_from(row.version).or_internal()?;
         let key = ReminderStage { policy: TemplateId(row.policy_id), version, stage };
         reminded.entry(row.request_id).or_default().insert(key, row.at);
@@ -42,7 +42,7 @@ pub async fn record(tx: &Tx, before: &Request, after: &Request) -> Result<(), Er
             request_id: Set(after.id.0),
             policy_id: Set(reminded.policy.0),
             version: Set(i32::try_from(reminded.version).or_internal()?),
-            stage: Set(reminded.stage.key().to_owned()),
+            stage: Set(reminded.stage.into_str().to_owned()),
             at: Set(*at),
         };
         request_reminders::Entity::insert(row).exec_without_returning(&**tx).await?;

@@ -43,7 +43,7 @@ impl RequestHistory {
 
 /// Returns the basis of a request that is pending, approved or just claimed.
 pub(in crate::store) fn basis(request: &Request, facts: &Facts) -> Option<&'static str> {
-    (request.state.name() != StateName::Pending).then(|| ApprovalBasis::for_request(request, &facts.roster).key())
+    (request.state.name() != StateName::Pending).then(|| ApprovalBasis::for_request(request, &facts.roster).into_str())
 }
 
 /// Starts the update of a request's row with the columns that its change of state sets.

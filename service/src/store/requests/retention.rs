@@ -39,7 +39,7 @@ pub async fn find_purgeable(
     limit: u64,
 ) -> Result<Vec<(RequestId, i64, String)>, Error> {
     use requests::{Column as C, Entity};
-    let finished = StateName::ALL.into_iter().filter(|state| state.is_final()).map(StateName::word);
+    let finished = StateName::ALL.into_iter().filter(|state| state.is_final()).map(<&str>::from);
     let payload = Entity::belongs_to(payloads::Entity).from(C::Id).to(payloads::Column::RequestId);
     let rows: Vec<(Uuid, i64, String)> = Entity::find()
         .select_only()

@@ -30,7 +30,7 @@ pub(crate) async fn find_own_success(
         .add(C::OrganizationId.eq(organization.0))
         .add(C::Action.eq(request.action.key()))
         .add(is_same_leg)
-        .add(C::State.eq(StateName::Succeeded.word()));
+        .add(C::State.eq(StateName::Succeeded.into_str()));
     if request.resubmission_of.is_none() {
         is_same = is_same.add(C::Digest.eq(request.digest.to_string())).add(C::Reason.eq(&request.reason));
     }
@@ -65,7 +65,7 @@ pub(crate) async fn pending_anywhere(
 ) -> Result<Vec<Request>, Error> {
     let Some(run) = &request.verified_run.run else { return Ok(Vec::new()) };
     let is_pending_part =
-        C::Action.eq(request.action.key()).and(C::State.eq(StateName::Pending.word())).and(C::Id.ne(request.id.0));
+        C::Action.eq(request.action.key()).and(C::State.eq(StateName::Pending.into_str())).and(C::Id.ne(request.id.0));
     let query = Entity::find().select_only().column(C::Id).filter(C::Run.eq(run)).filter(likely(is_pending_part));
     read_many(tx, reader, query.limit(MAX_PARTS).into_tuple().all(&**tx).await?, now).await
 }

@@ -75,7 +75,7 @@ pub fn select_pending(organization: OrganizationId, supersede_key: String, now: 
         .filter(requests::Column::SupersedeKey.eq(supersede_key))
         // Without a range of numbers, SQLite would use the index of all deadlines.
         .filter(requests::Column::Number.gt(0))
-        .filter(requests::Column::State.eq(StateName::Pending.word()))
+        .filter(requests::Column::State.eq(StateName::Pending.into_str()))
         .filter(requests::Column::Deadline.gt(now))
 }
 
@@ -102,7 +102,7 @@ pub(crate) async fn started_on_other_branch(
 ) -> Result<Vec<Contender>, Error> {
     use requests::Column as C;
     let (Some(key), Some(rank)) = (&own.key, &own.verified_run.rank) else { return Ok(Vec::new()) };
-    let started = [StateName::Executing, StateName::Succeeded, StateName::Failed].map(StateName::word);
+    let started = [StateName::Executing, StateName::Succeeded, StateName::Failed].map(<&str>::from);
     let has_started = Condition::all()
         .add(C::Branch.ne(&rank.branch))
         .add(C::RunId.gt(rank.run_id))
@@ -134,7 +134,7 @@ pub(crate) async fn find_newer_run(
             .join(JoinType::LeftJoin, claim.into())
     };
     // Break-glass and an outage change the target out of order, so they count whichever request is newer.
-    let has_run = StateName::ALL.into_iter().filter(|state| state.has_run()).map(StateName::word);
+    let has_run = StateName::ALL.into_iter().filter(|state| state.has_run()).map(<&str>::from);
     let overrides = select(true).filter(C::State.is_in(has_run)).filter(contenders::is_not_apart_from(request.id));
     let mut parts = Vec::from_iter(request.outage_record.map(|record| overrides.clone().filter(C::Id.eq(record.0))));
     if let Some(key) = &own.key {
@@ -261,7 +261,7 @@ pub(in crate::store) fn join_superseding_request(query: &mut SelectStatement, no
     newest
         .expr(Expr::col((RIVAL, C::Number)).max())
         .from_as(requests::Entity, RIVAL)
-        .and_where(C::State.eq(StateName::Pending.word()))
+        .and_where(C::State.eq(StateName::Pending.into_str()))
         .and_where(rival_supersedes(now));
     let is_in_organization = Expr::col(("newer", C::OrganizationId)).equals((requests::Entity, C::OrganizationId));
     let is_newest = Expr::col(("newer", C::Number)).eq(Expr::from(SubQueryStatement::from(newest)));

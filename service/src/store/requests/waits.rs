@@ -52,7 +52,7 @@ pub(in crate::store) async fn wake_affected(
             | K::ScheduleCreated
             | K::ScheduleChanged
             | K::ScheduleArchived => {
-                return update(tx, in_organization().add(C::State.eq(StateName::Approved.word())), Some(now)).await;
+                return update(tx, in_organization().add(C::State.eq(StateName::Approved.into_str())), Some(now)).await;
             }
             // A run can promote an artifact, end a soak, or make an older approval outdated. Any end frees a queue.
             K::RequestClaimed | K::RequestSucceeded | K::RequestFailed | K::RequestCancelled | K::RequestExpired => {
@@ -94,7 +94,7 @@ pub async fn planned_in(
 ) -> Result<Vec<Request>, Error> {
     let query = rows::Entity::find()
         .filter(C::OrganizationId.eq(reader.organization.0))
-        .filter(C::State.is_in([StateName::Pending, StateName::Approved].map(StateName::word)))
+        .filter(C::State.is_in([StateName::Pending, StateName::Approved].map(<&str>::from)))
         .filter(C::Deadline.gt(now))
         .filter(C::EnvironmentId.eq(environment.0))
         .filter(Condition::any().add(C::WaitState.is_not_null()).add(C::Options.is_not_null()))

@@ -87,7 +87,7 @@ async fn subject_is_approved_exactly_if_the_report_finds_someone_elses_approval(
             };
             let review = token["sub"].as_str().unwrap().split(':').next().unwrap();
             assert_eq!((review, row.check), (expected, CheckResult::Passed), "seed {seed}: {row:?}");
-            *seen.entry(format!("{review}, {}", row.basis.unwrap().key())).or_default() += 1;
+            *seen.entry(format!("{review}, {}", row.basis.unwrap().into_str())).or_default() += 1;
         }
     }
     let cases = [

@@ -38,7 +38,7 @@ async fn listed_bots_job_is_requested_by_the_commits_author_or_else_by_the_accou
 
     let request = submit(&scene, by_bot(), "github:renovate[bot]").await.unwrap();
     assert_eq!(request.requester.name, "Deployments");
-    assert_eq!(request.state.word(), "pending");
+    assert_eq!(request.state.into_str(), "pending");
     approve(scene.system(), &scene.cast.bo, request.id).await.unwrap();
 }
 

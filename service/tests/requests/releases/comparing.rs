@@ -25,7 +25,7 @@ async fn release_is_compared_with_the_last_success_and_released_fields_stay_caut
     let comparison = context.comparison.unwrap();
     assert_eq!((comparison.base.number, comparison.base.approved_by_others), (first.number, true));
     assert_eq!(comparison.gist(), "image queue:1.0 → queue:1.3");
-    let later = Vec::from_iter(context.later_runs.iter().map(|run| (run.number, run.state.word())));
+    let later = Vec::from_iter(context.later_runs.iter().map(|run| (run.number, run.state.into_str())));
     assert_eq!(later, [(running.number, "executing"), (failed.number, "failed")]);
     assert_eq!((next.payload.dangers, &next.payload.summary), (first.payload.dangers, &first.payload.summary));
     assert_eq!(next.payload.dangers.words(), ["exposure"]);
@@ -90,7 +90,7 @@ async fn policy_judges_the_whole_payload_and_says_so() {
     let scene = Releases::with_policy(policy).await;
     let base = scene.deploy("1.0").await;
     let next = scene.open("1.1").await;
-    assert_eq!(next.state.word(), "pending");
+    assert_eq!(next.state.into_str(), "pending");
     let context = scene.context(&next).await;
     let says = context.policy_notes[0].applies_to_whole_payload.clone().unwrap();
     assert!(says.starts_with("Gate applies because") && says.ends_with(&format!("#{}.", base.number)), "{says}");

@@ -74,7 +74,7 @@ async fn request_names_where_its_artifact_ran_without_a_policy_that_asks() {
     let staged = open("staging", "queue:1.1").await;
     run(system, el, staged.id, "succeeded").await;
     let runs = scene.context(&open("production", "queue:1.1").await).await.runs_elsewhere;
-    let runs = Vec::from_iter(runs.iter().map(|run| (run.number, run.environment.as_str(), run.state.word())));
+    let runs = Vec::from_iter(runs.iter().map(|run| (run.number, run.environment.as_str(), run.state.into_str())));
     assert_eq!(runs, [(staged.number, "staging", "succeeded")]);
     assert_eq!(scene.context(&open("production", "queue:1.2").await).await.runs_elsewhere, []);
 }

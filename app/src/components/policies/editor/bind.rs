@@ -45,7 +45,7 @@ fn first_place(state: &EditorState, scope: Scope) -> AnyView {
 }
 
 fn further_place(state: &EditorState, bound_to: Vec<String>) -> AnyView {
-    let select = Scope::ALL.into_iter().find(|scope| scope.word() == state.stored.scope).map(|scope| {
+    let select = Scope::ALL.into_iter().find(|scope| scope.into_str() == state.stored.scope).map(|scope| {
         if state.options.places.contains_key(&scope) {
             place_select(state, scope, t!(editor.further_place_label), Choice::new(NO_PLACE, t!(editor.place_no_other)))
         } else {

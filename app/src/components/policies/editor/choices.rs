@@ -199,12 +199,12 @@ pub(super) fn protected_choices(selected: &str, known: &Actions) -> Vec<Choice> 
 }
 
 pub(super) fn danger_choices() -> Vec<Choice> {
-    Danger::ALL.map(|danger| Choice::new(danger.word(), danger.title()).hint(danger.description())).into()
+    Danger::ALL.map(|danger| Choice::new(danger.into_str(), danger.title()).hint(danger.description())).into()
 }
 
 /// Returns an option for each weekday, with abbreviated labels.
 pub(super) fn weekday_choices() -> Vec<Choice> {
-    Weekday::ALL.into_iter().map(|day| Choice::new(day.word(), day.short_title())).collect()
+    Weekday::ALL.into_iter().map(|day| Choice::new(day.into_str(), day.short_title())).collect()
 }
 
 #[cfg(test)]

@@ -41,7 +41,7 @@ fn fixed_scope(scope: String) -> AnyView {
 }
 
 fn scope_choice(selected: String, error: Option<String>) -> AnyView {
-    let choices = Scope::ALL.map(|scope| Choice::new(scope.word(), scope_title(scope))).to_vec();
+    let choices = Scope::ALL.map(|scope| Choice::new(scope.into_str(), scope_title(scope))).to_vec();
     view! { <RadioGroup name="scope" legend=t!(editor.scope_label) layout=ChoiceLayout::Inline choices selected error /> }
         .into_any()
 }

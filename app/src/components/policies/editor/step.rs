@@ -37,6 +37,6 @@ pub(super) fn step(title: &'static str, fields: impl IntoView + 'static) -> AnyV
 
 /// The styles show `field` only while one of these scopes is chosen.
 pub(super) fn for_scopes(scopes: &[Scope], field: impl IntoView + 'static) -> AnyView {
-    let scopes = Vec::from_iter(scopes.iter().map(|scope| scope.word())).join(" ");
+    let scopes = Vec::from_iter(scopes.iter().map(|scope| scope.into_str())).join(" ");
     view! { <div data-scopes=scopes>{field}</div> }.into_any()
 }

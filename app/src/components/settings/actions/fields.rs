@@ -71,10 +71,11 @@ pub fn ActionFields(
     };
     let description = form.value("description", &stored.description);
     let risks = [Risk::Medium, Risk::High, Risk::Critical];
-    let risks = risks.map(|risk| Choice::new(risk.word(), capital(risk.word()))).to_vec();
-    let kinds = ActionType::ALL.map(|kind| Choice::new(kind.word(), capital(kind.word()))).to_vec();
+    let risks = risks.map(|risk| Choice::new(risk.into_str(), capital(risk.into_str()))).to_vec();
+    let kinds = ActionType::ALL.map(|kind| Choice::new(kind.into_str(), capital(kind.into_str()))).to_vec();
     // List the narrowest target first, because most actions use it.
-    let targets = Scope::ALL.into_iter().rev().map(|target| Choice::new(target.word(), scope_title(target))).collect();
+    let targets =
+        Scope::ALL.into_iter().rev().map(|target| Choice::new(target.into_str(), scope_title(target))).collect();
     let (name, verb, chosen) = (typed.name.clone(), typed.verb.clone(), typed.targets.clone());
     let schema = stored.payload_schema.as_ref().and_then(|schema| serde_json::to_string_pretty(schema).ok());
     let schema = form.value("payloadSchema", &schema.unwrap_or_default());
@@ -155,9 +156,9 @@ pub fn ActionFields(
 
 fn default_action() -> ActionBody {
     ActionBody {
-        risk: Risk::High.word().to_owned(),
-        targets: vec![Scope::Environment.word().to_owned()],
-        kind: ActionType::Project.word().to_owned(),
+        risk: Risk::High.into_str().to_owned(),
+        targets: vec![Scope::Environment.into_str().to_owned()],
+        kind: ActionType::Project.into_str().to_owned(),
         blocked_by_freeze: Some(true),
         ..ActionBody::default()
     }

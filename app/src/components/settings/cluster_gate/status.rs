@@ -78,8 +78,8 @@ pub fn GateSummaryCard(
 /// The mode, and for a gate that an earlier release turned on, its tolerances.
 #[component]
 pub(super) fn ModeFields(form: FormHandle, state: GateState) -> impl IntoView {
-    let choice = |mode: ClusterGateMode| Choice::new(mode.word(), describe(mode).0).hint(describe(mode).1);
-    let (choices, selected) = (ClusterGateMode::ALL.map(choice).to_vec(), form.value("mode", state.mode.word()));
+    let choice = |mode: ClusterGateMode| Choice::new(mode.into_str(), describe(mode).0).hint(describe(mode).1);
+    let (choices, selected) = (ClusterGateMode::ALL.map(choice).to_vec(), form.value("mode", state.mode.into_str()));
     let tolerances = (state.mode != ClusterGateMode::Off && !state.has_sync_tolerances).then(|| {
         let sets = [(state.has_tolerances, GATE_TOLERANCES), (state.has_release_tolerances, RELEASE_TOLERANCES), (false, SYNC_TOLERANCES)];
         let missing = sets.into_iter().filter(|(is_on, _)| !is_on).flat_map(|(_, texts)| texts);
@@ -94,7 +94,7 @@ pub(super) fn ModeFields(form: FormHandle, state: GateState) -> impl IntoView {
         }
     });
     view! {
-        <input type="hidden" name="shownMode" value=form.value("shownMode", state.mode.word()) />
+        <input type="hidden" name="shownMode" value=form.value("shownMode", state.mode.into_str()) />
         <RadioGroup name="mode" legend=t!(cluster_gate.mode) choices selected />
         {tolerances}
     }

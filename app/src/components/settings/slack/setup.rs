@@ -21,7 +21,7 @@ pub fn SetupSteps(
 ) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<ConnectSlack>());
     let tab = |(option, label): (SlackTransport, &str)| {
-        Tab::new(label, format!("/settings/slack?transport={}#setup", option.key()), option == transport)
+        Tab::new(label, format!("/settings/slack?transport={}#setup", option.into_str()), option == transport)
     };
     let tabs = [(SlackTransport::Socket, t!(slack.socket)), (SlackTransport::Http, t!(slack.http))].map(tab).to_vec();
     let (about, secret_label, secret_step) = match transport {
@@ -56,7 +56,7 @@ pub fn SetupSteps(
             </ol>
             <Form action={form::action::<ConnectSlack>()}>
                 <ErrorSummary errors=form.problems(&[("botSecret", t!(slack.bot_token)), ("appSecret", secret_label)]) />
-                <input type="hidden" name="transport" value=transport.key() />
+                <input type="hidden" name="transport" value=transport.into_str() />
                 <FormRow>
                     <Field name="botSecret" label=t!(slack.bot_token) required=true error=form.error("botSecret")>
                         <TextInput kind="password" autocomplete="off" placeholder="xoxb-…" />

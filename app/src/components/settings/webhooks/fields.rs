@@ -34,7 +34,7 @@ pub fn WebhookFields(
         None => hint.to_owned(),
     };
     view! {
-        {format.is_chat().then(|| view! { <input type="hidden" name="format" value=format.key() /> })}
+        {format.is_chat().then(|| view! { <input type="hidden" name="format" value=format.into_str() /> })}
         <FormRow>
             <Field
                 name="name"
@@ -109,9 +109,9 @@ fn ChatField(form: FormHandle, chat: Chat) -> impl IntoView {
             Chat::Slack => t!(webhooks.chat_slack),
             Chat::RocketChat => "Rocket.Chat",
         };
-        Choice::new(chat.key(), option_label)
+        Choice::new(chat.into_str(), option_label)
     });
-    let selected = form.value("chat", chat.key());
+    let selected = form.value("chat", chat.into_str());
     view! {
         <Field name="chat" label=t!(webhooks.chat) error=form.error("chat")>
             <Select choices=choices.to_vec() selected />

@@ -129,7 +129,7 @@ fn read_only_details(action: &ActionView) -> impl IntoView + use<> {
     let freeze = if action.blocked_by_freeze { t!(own_actions.frozen_refuse) } else { t!(own_actions.frozen_allow) };
     let newer = if action.replaces_older { t!(own_actions.newer_replace) } else { t!(own_actions.newer_keep) };
     let schema = action.payload_schema.as_ref().and_then(|schema| serde_json::to_string_pretty(schema).ok());
-    let (targets, kind) = (targets_label(&action.targets), capital(action.kind.word()));
+    let (targets, kind) = (targets_label(&action.targets), capital(action.kind.into_str()));
     view! {
         <Fact term=t!(own_actions.headline)>{headline}</Fact>
         <Fact term=t!(own_actions.target)>{targets}</Fact>

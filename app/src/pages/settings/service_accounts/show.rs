@@ -150,8 +150,8 @@ fn NewPipeline(account: String, first: bool) -> impl IntoView {
         ("issuer", t!(service_accounts.issuer)),
         ("bots", t!(service_accounts.bots)),
     ];
-    let hosts = CodeHost::ALL.map(|host| Choice::new(host.word(), host.title())).to_vec();
-    let host = form.value("host", CodeHost::GitHub.word());
+    let hosts = CodeHost::ALL.map(|host| Choice::new(host.into_str(), host.title())).to_vec();
+    let host = form.value("host", CodeHost::GitHub.into_str());
     let id = |field: &str| format!("{PIPELINE_ID_PREFIX}{field}");
     view! {
         <div class="border-t border-line p-4">

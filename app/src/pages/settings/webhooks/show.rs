@@ -137,7 +137,7 @@ fn Deliveries(
 ) -> impl IntoView {
     let path = format!("/settings/webhooks/{}", webhook.id);
     let page_url = move |state: Option<DeliveryState>, after: Option<&str>| {
-        link(&path, &[("state", state.map(DeliveryState::key)), ("after", after)])
+        link(&path, &[("state", state.map(<&str>::from)), ("after", after)])
     };
     let mut tabs = vec![Tab::new(t!(webhooks.deliveries_all), page_url(None, None), state.is_none())];
     tabs.extend(DeliveryState::ALL.into_iter().map(|each| {

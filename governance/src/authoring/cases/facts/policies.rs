@@ -104,7 +104,7 @@ pub(super) fn build_bindings(
             bindings.push(Binding { id, policy: policy.id, place, mode: entry.mode });
         } else {
             let message = t!(policy_files.binding_wrong_scope, policy = name, scope);
-            errors.push(DocumentIssue::new(path.key(place.scope().word()), message));
+            errors.push(DocumentIssue::new(path.key(place.scope().into_str()), message));
         }
     }
     bindings

@@ -87,7 +87,7 @@ pub(crate) async fn load_reviewed(
     ids: &[Uuid],
     now: Timestamp,
 ) -> Result<Vec<Request>, Error> {
-    let is_open = Condition::all().add(requests::Column::State.is_in(QUORUM_DEPENDENT_STATES.map(StateName::word)));
+    let is_open = Condition::all().add(requests::Column::State.is_in(QUORUM_DEPENDENT_STATES.map(<&str>::from)));
     let rows = requests::Entity::find().filter(requests::Column::Id.is_in(ids.to_vec())).filter(likely(is_open));
     let mut found = from_rows(tx, Reader::system(organization), rows.all(&**tx).await?, now).await?;
     found.retain(|request| !request.reviews.is_empty());

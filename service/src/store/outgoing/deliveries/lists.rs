@@ -19,7 +19,7 @@ pub async fn list(
     let mut query =
         rows::Entity::find().filter(C::OrganizationId.eq(organization.0)).filter(C::WebhookId.eq(webhook.0));
     if let Some(state) = state {
-        query = query.filter(C::State.eq(state.key()));
+        query = query.filter(C::State.eq(state.into_str()));
     }
     if let Some(before) = before {
         query = query.filter(C::Id.lt(before.0));

@@ -25,7 +25,7 @@ fn new_waiting_row(
         webhook_id: webhook.0,
         event_id: event.map(|id| id.0),
         body: None,
-        state: DeliveryState::Waiting.key().to_owned(),
+        state: DeliveryState::Waiting.into_str().to_owned(),
         attempts: 0,
         forgiven: 0,
         created_at: now,

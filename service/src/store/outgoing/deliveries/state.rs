@@ -27,9 +27,9 @@ pub async fn settle(
         Attempted::GiveUp => (DeliveryState::Dead, None),
     };
     let is_settled = lease::settle::<rows::Entity>(id.0, number, next_step)
-        .col_expr(C::State, Expr::value(state.key()))
+        .col_expr(C::State, Expr::value(state.into_str()))
         .col_expr(C::DeliveredAt, Expr::value(delivered_at))
-        .filter(C::State.eq(DeliveryState::Waiting.key()))
+        .filter(C::State.eq(DeliveryState::Waiting.into_str()))
         .exec(&**tx)
         .await?
         .rows_affected
@@ -76,20 +76,20 @@ pub async fn delete(tx: &Tx, id: DeliveryId) -> Result<(), Error> {
 
 fn cancellation() -> UpdateMany<rows::Entity> {
     rows::Entity::update_many()
-        .col_expr(C::State, Expr::value(DeliveryState::Cancelled.key()))
+        .col_expr(C::State, Expr::value(DeliveryState::Cancelled.into_str()))
         .col_expr(C::NextAt, Expr::value(None::<Timestamp>))
-        .filter(C::State.eq(DeliveryState::Waiting.key()))
+        .filter(C::State.eq(DeliveryState::Waiting.into_str()))
 }
 
 /// Requeues all of a webhook's dead (given up) deliveries. If `only` is set, requeues just that delivery instead, in
 /// any state but waiting. Returns the number of requeued deliveries.
 pub async fn retry(tx: &Tx, webhook: WebhookId, only: Option<DeliveryId>, now: Timestamp) -> Result<u64, Error> {
     let ended = match only {
-        Some(id) => C::Id.eq(id.0).and(C::State.ne(DeliveryState::Waiting.key())),
-        None => C::State.eq(DeliveryState::Dead.key()),
+        Some(id) => C::Id.eq(id.0).and(C::State.ne(DeliveryState::Waiting.into_str())),
+        None => C::State.eq(DeliveryState::Dead.into_str()),
     };
     let result = rows::Entity::update_many()
-        .col_expr(C::State, Expr::value(DeliveryState::Waiting.key()))
+        .col_expr(C::State, Expr::value(DeliveryState::Waiting.into_str()))
         .col_expr(C::NextAt, Expr::value(now))
         .col_expr(C::Forgiven, Expr::col(C::Attempts))
         .filter(C::WebhookId.eq(webhook.0))
@@ -105,18 +105,18 @@ pub async fn count_consecutive_dead(tx: &Tx, webhook: WebhookId, limit: u64) -> 
         .select_only()
         .column(C::State)
         .filter(C::WebhookId.eq(webhook.0))
-        .filter(C::State.is_in([DeliveryState::Dead.key(), DeliveryState::Delivered.key()]))
+        .filter(C::State.is_in([DeliveryState::Dead.into_str(), DeliveryState::Delivered.into_str()]))
         .order_by_desc(C::Id)
         .limit(limit)
         .into_tuple()
         .all(&**tx)
         .await?;
-    let dead = ended.iter().take_while(|state| *state == DeliveryState::Dead.key()).count();
+    let dead = ended.iter().take_while(|state| *state == DeliveryState::Dead.into_str()).count();
     u64::try_from(dead).or_internal()
 }
 
 /// Deletes up to `limit` finished deliveries that were created before `before`, and returns how many.
 pub async fn purge(tx: &Tx, before: Timestamp, limit: u64) -> Result<u64, Error> {
-    let done = [DeliveryState::Delivered, DeliveryState::Cancelled, DeliveryState::Dead].map(DeliveryState::key);
+    let done = [DeliveryState::Delivered, DeliveryState::Cancelled, DeliveryState::Dead].map(<&str>::from);
     lease::purge(tx, rows::Entity::find().filter(C::State.is_in(done)).filter(C::CreatedAt.lt(before)), limit).await
 }

@@ -56,7 +56,7 @@ pub async fn due(tx: &Tx, now: Timestamp, limit: u64, busy: &[ExecutorId]) -> Re
 /// the execution in this round.
 pub async fn lease(tx: &Tx, id: ExecutionId, now: Timestamp, until: Timestamp) -> Result<Option<Execution>, Error> {
     let found = rows::Entity::find_by_id(id.0)
-        .filter(C::State.eq(ExecutionState::Sent.word()))
+        .filter(C::State.eq(ExecutionState::Sent.into_str()))
         .filter(C::NextAt.lte(now))
         .lock_exclusive()
         .one(&**tx)
@@ -68,5 +68,5 @@ pub async fn lease(tx: &Tx, id: ExecutionId, now: Timestamp, until: Timestamp) -
 
 /// Delays a due execution until `until`, unless its state has changed since it was found.
 pub async fn postpone(tx: &Tx, due: DueExecution, now: Timestamp, until: Timestamp) -> Result<(), Error> {
-    lease::postpone::<rows::Entity>(tx, C::Id.eq(due.id.0).and(C::State.eq(due.state.word())), now, until).await
+    lease::postpone::<rows::Entity>(tx, C::Id.eq(due.id.0).and(C::State.eq(due.state.into_str())), now, until).await
 }

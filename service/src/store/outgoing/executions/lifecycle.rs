@@ -65,7 +65,7 @@ pub(in crate::store) async fn sync_with_request(
 pub async fn set_claim_time(tx: &Tx, request: RequestId, at: Option<Timestamp>) -> Result<(), Error> {
     let queued = rows::Entity::update_many()
         .filter(C::RequestId.eq(request.0))
-        .filter(C::State.eq(ExecutionState::Waiting.word()));
+        .filter(C::State.eq(ExecutionState::Waiting.into_str()));
     queued.col_expr(C::NextAt, Expr::value(at)).exec(&**tx).await?;
     Ok(())
 }

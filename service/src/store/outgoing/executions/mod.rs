@@ -136,7 +136,7 @@ fn to_row(tx: &Tx, execution: &Execution) -> Result<rows::Model, Error> {
         executor_of: execution.executor_label,
         host: execution.host,
         url: execution.url.map(|url| tx.seal(&url)).transpose()?,
-        state: execution.state.word().to_owned(),
+        state: execution.state.into_str().to_owned(),
         attempts: i32::try_from(execution.attempts).or_internal()?,
         limit_minutes: i32::try_from(execution.limit_minutes).or_internal()?,
         claim_id: execution.claim.map(|id| id.0),

@@ -51,7 +51,7 @@ fn from_row(row: rows::Model) -> Result<Mail, Error> {
         member: MemberId(row.member_id),
         request: row.request_id.map(RequestId),
         event: row.event_id.map(EventId),
-        occasion: row.occasion.parse().map_err(|()| Error::internal("a stored mail has an unknown occasion"))?,
+        occasion: row.occasion.parse().map_err(|_| Error::internal("a stored mail has an unknown occasion"))?,
         attempts: row.attempts.unsigned_abs(),
         created_at: row.created_at,
         last_error: row.last_error,

@@ -94,7 +94,7 @@ pub async fn pending_requests(
 ) -> Result<Vec<Request>, Error> {
     let mut query = requests::Entity::find()
         .filter(requests::Column::OrganizationId.eq(organization.0))
-        .filter(requests::Column::State.eq(StateName::Pending.word()));
+        .filter(requests::Column::State.eq(StateName::Pending.into_str()));
     if let Some(before) = before {
         query = query.filter(requests::Column::Number.lt(before));
     }
@@ -112,7 +112,7 @@ pub async fn notified_approvers(
         .select_only()
         .columns([C::RequestId, C::MemberId])
         .filter(C::RequestId.is_in(ids.into_iter().map(|id| id.0)))
-        .filter(C::Kind.eq(NotificationKind::Waiting.key()))
+        .filter(C::Kind.eq(NotificationKind::Waiting.into_str()))
         .filter(C::HandledAt.is_null())
         .into_tuple()
         .all(&**tx)
@@ -142,7 +142,7 @@ pub async fn due_for_warning(
     let rows: Vec<Uuid> = requests::Entity::find()
         .select_only()
         .column(C::Id)
-        .filter(C::State.eq(StateName::Pending.word()))
+        .filter(C::State.eq(StateName::Pending.into_str()))
         .filter(C::Deadline.gt(now))
         .filter(C::Deadline.lt(until))
         .filter(C::OrganizationId.eq(organization.0))
@@ -185,7 +185,7 @@ pub async fn has_purgeable(tx: &Tx, before: Timestamp) -> Result<bool, Error> {
 
 fn select_purgeable(before: Timestamp) -> Select<notifications::Entity> {
     use notifications::Column as C;
-    let ended = StateName::ALL.into_iter().filter(|state| state.is_final()).map(StateName::word);
+    let ended = StateName::ALL.into_iter().filter(|state| state.is_final()).map(<&str>::from);
     let ended_request = requests::Entity::find()
         .select_only()
         .column(requests::Column::Id)

@@ -244,7 +244,7 @@ pub async fn upsert(
         organization_id: Set(request_key.organization.0),
         member_id: Set(member.0),
         request_id: Set(request_key.request.0),
-        kind: Set(kind.key().to_owned()),
+        kind: Set(kind.into_str().to_owned()),
         at: Set(cause.at),
         event_id: Set(cause.event.map(|id| id.0)),
         read_at: Set((attention == Attention::Listed).then_some(cause.at)),
@@ -299,7 +299,7 @@ async fn mark_handled(
         .col_expr(C::HandledBy, Expr::value(cause.event.map(|id| id.0)))
         .col_expr(C::ReadAt, Expr::expr(read))
         .filter(C::RequestId.eq(request.0))
-        .filter(C::Kind.is_in(kinds.iter().map(|kind| kind.key())))
+        .filter(C::Kind.is_in(kinds.iter().map(|kind| kind.into_str())))
         .filter(C::HandledAt.is_null())
         .filter(members);
     Ok(tx.write_later(update).await?)
@@ -319,7 +319,7 @@ async fn first_with_open_notification(
         .column(C::MemberId)
         .filter(C::RequestId.eq(request.0))
         .filter(members.condition(C::MemberId))
-        .filter(C::Kind.eq(NotificationKind::Waiting.key()))
+        .filter(C::Kind.eq(NotificationKind::Waiting.into_str()))
         .filter(C::HandledAt.is_null())
         .apply_if(since, |open, since| open.filter(C::At.gte(since)))
         .order_by_asc(C::MemberId)

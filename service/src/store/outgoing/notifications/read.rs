@@ -107,7 +107,7 @@ pub async fn is_still_news(
     match event {
         // A routine run can replace an approval within a second, and sends nothing itself. The requester must still hear.
         Some(event)
-            if notification.kind == NotificationKind::Decided.key() && notification.event_id != Some(event.0) =>
+            if notification.kind == NotificationKind::Decided.into_str() && notification.event_id != Some(event.0) =>
         {
             let query = events::Entity::find_by_id(event.0).select_only().column(events::Column::Kind);
             let kind: Option<String> = query.into_tuple().one(&**tx).await?;
@@ -241,10 +241,10 @@ pub async fn build_views_with_outcomes(
     let approved_jobs = requests.values().map(|(request, _)| request);
     let approved_jobs = approved_jobs.filter(|request| request.run.is_some() && is_ready(request, system.now()));
     let jobs = request_jobs::find_many(tx, approved_jobs.map(|request| request.id).collect()).await?;
-    let rejected = requests.values().filter(|(request, _)| request.state == StateName::Rejected.word());
+    let rejected = requests.values().filter(|(request, _)| request.state == StateName::Rejected.into_str());
     let reasons = rejection_reasons(tx, rejected.map(|(request, _)| request.id).collect()).await?;
     let view = |row: notifications::Model| {
-        let reason = reasons.get(&row.request_id).filter(|_| row.kind == NotificationKind::Decided.key());
+        let reason = reasons.get(&row.request_id).filter(|_| row.kind == NotificationKind::Decided.into_str());
         let request = requests.get(&row.request_id);
         let (request, newest) = request.ok_or_else(|| Error::internal("a notification's request is missing"))?;
         let mut message = build_view(
@@ -289,11 +289,11 @@ fn build_view(
     // In an emergency, people shouldn't have to wait for the re-run to fail.
     let is_left_to_rerun = job.is_some_and(|job| job.rerun.next_at.is_some()) && request.session_id.is_none();
     let is_missing = has_started_job && !is_left_to_rerun && is_job_missing(&row, request, system.now());
-    let needs_rerun = row.kind == NotificationKind::Decided.key() && (is_missing || has_rerun_failed);
+    let needs_rerun = row.kind == NotificationKind::Decided.into_str() && (is_missing || has_rerun_failed);
     let rerun_url = if needs_rerun { job.map(|job| job.link().url).or_else(|| request.run.clone()) } else { None };
     let request = request_summary(system, request)?;
     let kind: NotificationKind =
-        row.kind.parse().map_err(|()| Error::internal("a stored notification has an unknown kind"))?;
+        row.kind.parse().map_err(|_| Error::internal("a stored notification has an unknown kind"))?;
     let notice = Notice {
         kind,
         own: is_requester,
@@ -329,7 +329,7 @@ fn is_job_missing(row: &notifications::Model, request: &requests::Model, now: Ti
 }
 
 fn is_ready(request: &requests::Model, now: Timestamp) -> bool {
-    let is_approved = request.state == StateName::Approved.word() && request.deadline > Some(now);
+    let is_approved = request.state == StateName::Approved.into_str() && request.deadline > Some(now);
     let is_outdated = request.overtaken_by_id.is_some() || request.outage_record_id.is_some();
     is_approved && request.wait_state.is_none() && !is_outdated
 }

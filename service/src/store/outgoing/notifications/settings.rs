@@ -33,7 +33,7 @@ pub async fn set_muted(tx: &Tx, caller: &Caller, kinds: &BTreeSet<NotificationKi
     let rows = kinds.iter().map(|kind| muted::ActiveModel {
         organization_id: Set(caller.organization.0),
         member_id: Set(caller.member.0),
-        kind: Set(kind.key().to_owned()),
+        kind: Set(kind.into_str().to_owned()),
     });
     let rows: Vec<_> = rows.collect();
     if !rows.is_empty() {
@@ -54,7 +54,7 @@ pub async fn set_email_opt_outs(tx: &Tx, caller: &Caller, kinds: &BTreeSet<Notif
     let rows = kinds.iter().map(|kind| unmailed::ActiveModel {
         organization_id: Set(caller.organization.0),
         member_id: Set(caller.member.0),
-        kind: Set(kind.key().to_owned()),
+        kind: Set(kind.into_str().to_owned()),
     });
     let rows: Vec<_> = rows.collect();
     if !rows.is_empty() {

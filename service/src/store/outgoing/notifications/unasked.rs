@@ -37,7 +37,7 @@ pub(crate) async fn notify_if_unasked(
     let row = Condition::all()
         .add(Column::RequestId.eq(request.id.0))
         .add(Column::MemberId.eq(request.requester.0))
-        .add(Column::Kind.eq(KIND.key()));
+        .add(Column::Kind.eq(KIND.into_str()));
     if Entity::find().filter(row.clone()).one(&**tx).await?.is_some() {
         return Ok(());
     }

@@ -84,7 +84,7 @@ pub async fn save(tx: &Tx, connection: &SlackConnection) -> Result<(), Error> {
         team_name: connection.bot.team_name.clone(),
         bot_user_id: connection.bot.user_id.clone(),
         bot_token: tx.seal(connection.bot_token.expose_secret())?,
-        transport: connection.transport.key().to_owned(),
+        transport: connection.transport.into_str().to_owned(),
         secret: tx.seal(connection.secret.expose_secret())?,
     };
     rows::Entity::insert(row.into_active_model().reset_all()).exec_without_returning(&**tx).await?;

@@ -29,7 +29,7 @@ pub enum Purpose {
 impl Purpose {
     pub(super) const fn key(self) -> &'static str {
         match self {
-            Self::Notification(kind) => kind.key(),
+            Self::Notification(kind) => kind.into_str(),
             Self::Alert => "alert",
             Self::Test => "test",
             Self::Link => "link",

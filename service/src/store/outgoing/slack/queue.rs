@@ -63,7 +63,7 @@ pub(in crate::store) async fn notification(
     for ids in ids.chunks(MAX_ROWS_PER_STATEMENT) {
         rows::Entity::delete_many()
             .filter(C::RequestId.eq(key.request.0))
-            .filter(C::Purpose.eq(kind.key()))
+            .filter(C::Purpose.eq(kind.into_str()))
             .filter(C::Ts.is_null())
             .filter(C::Attempts.into_expr().equals(C::Failures))
             .filter(C::MemberId.is_in(ids.iter().copied()))
@@ -167,7 +167,7 @@ pub(in crate::store) async fn updates_in_environments(
         .select_only()
         .column(requests::Column::Id)
         .filter(requests::Column::OrganizationId.eq(organization.0))
-        .filter(requests::Column::State.eq(StateName::Pending.word()))
+        .filter(requests::Column::State.eq(StateName::Pending.into_str()))
         // `COALESCE` keeps the database from using the index of the environment's whole past.
         .filter(Expr::cust("COALESCE(environment_id, environment_id)").is_in(environments.iter().map(|id| id.0)));
     updates(tx, C::RequestId.in_subquery(pending.into_query()), at).await

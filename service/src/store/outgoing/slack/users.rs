@@ -99,9 +99,9 @@ pub async fn save(tx: &Tx, organization: OrganizationId, member: MemberId, accou
         channel: account.channel,
         linked_at: account.linked_at,
         email: account.email,
-        problem: account.problem.map(|problem| problem.key().to_owned()),
+        problem: account.problem.map(|problem| problem.into_str().to_owned()),
         checked_at: account.checked_at,
-        muted: account.muted.iter().map(|kind| kind.key()).collect::<Vec<_>>().join(" "),
+        muted: account.muted.iter().map(|kind| kind.into_str()).collect::<Vec<_>>().join(" "),
     };
     rows::Entity::delete_by_id(member.0).exec(&**tx).await?;
     rows::Entity::insert(row.into_active_model().reset_all()).exec_without_returning(&**tx).await?;

@@ -29,10 +29,10 @@ pub(super) fn conditions(
         RequestStateFilter::Pending => all = all.add(is_pending),
         RequestStateFilter::Decided => all = all.add(is_pending.not()),
         RequestStateFilter::Only(state) => all = all.add(in_state(*state, now)),
-        RequestStateFilter::RecordedExpired => all = all.add(requests::Column::State.eq(StateName::Expired.word())),
+        RequestStateFilter::RecordedExpired => all = all.add(requests::Column::State.eq(StateName::Expired.into_str())),
     }
     if let Some(kind) = criteria.kind {
-        let mut kinds = Condition::any().add(requests::Column::Kind.eq(kind.word()));
+        let mut kinds = Condition::any().add(requests::Column::Kind.eq(kind.into_str()));
         if criteria.adds_cluster_rollbacks {
             kinds = kinds.add(requests::Column::Action.eq(Action::ClusterRollback.key()));
         }
@@ -40,7 +40,7 @@ pub(super) fn conditions(
     }
     if criteria.hides_free_session_starts {
         let is_start = requests::Column::Action.eq(Action::BreakGlassInitiate.key());
-        let is_free = requests::Column::Gate.eq(Gate::Allowed.word());
+        let is_free = requests::Column::Gate.eq(Gate::Allowed.into_str());
         all = all.add(likely(Condition::all().add(is_start).add(is_free).not()));
     }
     if let Some(number) = criteria.number {
@@ -70,7 +70,7 @@ pub(super) fn conditions(
     if let Some(ran) = criteria.ran {
         all = all.add(correlated_exists(Query::select().from(claims::Entity).cond_where(claimed_in(ran)).take()));
     }
-    all = all.add_option(criteria.basis.map(|basis| requests::Column::Basis.eq(basis.key())));
+    all = all.add_option(criteria.basis.map(|basis| requests::Column::Basis.eq(basis.into_str())));
     if let Some(text) = &criteria.text {
         all = all.add(likely(text.condition()));
     }
@@ -95,11 +95,11 @@ pub(super) fn between(column: impl ColumnTrait, OpenedBetween { after, through }
 
 /// Matches requests that are in `state` at `now`. A passed deadline counts as expired, even if that isn't recorded yet.
 fn in_state(state: StateName, now: Timestamp) -> Condition {
-    let stored = Condition::all().add(requests::Column::State.eq(state.word()));
+    let stored = Condition::all().add(requests::Column::State.eq(state.into_str()));
     match state {
         StateName::Pending | StateName::Approved => stored.add(is_before_deadline(now)),
         StateName::Expired => {
-            let waiting = [StateName::Pending.word(), StateName::Approved.word()];
+            let waiting = [StateName::Pending.into_str(), StateName::Approved.into_str()];
             let due =
                 Condition::all().add(requests::Column::State.is_in(waiting)).add(requests::Column::Deadline.lte(now));
             Condition::any().add(stored).add(due)

@@ -299,7 +299,7 @@ async fn find_in_cache(
                 .is_none_or(|(expected, approvable)| approvable.can_approve(request, now) == *expected)
             && criteria.matches_id(request.id)
             && kind.is_none_or(|kind| {
-                kind.word() == request.kind || (*adds_cluster_rollbacks && request.is_cluster_rollback)
+                kind.into_str() == request.kind || (*adds_cluster_rollbacks && request.is_cluster_rollback)
             })
             && requester.is_none_or(|requester| requester == request.requester)
             && stale_before.is_none_or(|before| request.opened_at < before)

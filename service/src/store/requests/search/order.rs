@@ -6,7 +6,8 @@ use std::str::FromStr;
 
 /// The sort order of a request list. The sort keys of a request never change, so paging never skips or repeats a
 /// request, even if the list changes meanwhile.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, strum::EnumString, strum::IntoStaticStr)]
+#[strum(serialize_all = "lowercase", const_into_str, ascii_case_insensitive)]
 pub enum Order {
     #[default]
     Newest,
@@ -18,15 +19,6 @@ pub enum Order {
 impl Order {
     pub const ALL: [Self; 3] = [Self::Newest, Self::Oldest, Self::Risk];
 
-    /// Returns the order's name in URLs.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Newest => "newest",
-            Self::Oldest => "oldest",
-            Self::Risk => "risk",
-        }
-    }
-
     /// Returns the position of a request in this order.
     pub fn cursor(self, number: u64, risk: Risk) -> RequestCursor {
         let number = i64::try_from(number).unwrap_or(i64::MAX);
@@ -35,13 +27,6 @@ impl Order {
             Self::Oldest => RequestCursor::Oldest(number),
             Self::Risk => RequestCursor::Risk(risk_rank(risk), number),
         }
-    }
-}
-
-impl FromStr for Order {
-    type Err = ();
-    fn from_str(text: &str) -> Result<Self, ()> {
-        Self::ALL.into_iter().find(|order| order.word() == text).ok_or(())
     }
 }
 
@@ -83,7 +68,7 @@ impl RequestCursor {
 
 impl fmt::Display for RequestCursor {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let order = self.order().word();
+        let order = self.order().into_str();
         match self {
             Self::Newest(number) | Self::Oldest(number) => write!(f, "{order}-{number}"),
             Self::Risk(rank, number) => write!(f, "{order}-{rank}-{number}"),
@@ -96,7 +81,7 @@ impl FromStr for RequestCursor {
     fn from_str(text: &str) -> Result<Self, ()> {
         let (order, position) = text.split_once('-').ok_or(())?;
         let number = |text: &str| text.parse::<i64>().map_err(|_| ());
-        Ok(match order.parse()? {
+        Ok(match order.parse().map_err(|_| ())? {
             Order::Newest => Self::Newest(number(position)?),
             Order::Oldest => Self::Oldest(number(position)?),
             Order::Risk => {

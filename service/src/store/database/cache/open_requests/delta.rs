@@ -179,7 +179,7 @@ fn replacements_affected_by(events: &[EventRow], cache: &OpenRequests) -> Vec<Re
 fn is_open_in(organization: OrganizationId) -> Condition {
     Condition::all()
         .add(requests::Column::OrganizationId.eq(organization.0))
-        .add(requests::Column::State.is_in(OPEN_STATES.map(StateName::word)))
+        .add(requests::Column::State.is_in(OPEN_STATES.map(<&str>::from)))
 }
 
 async fn open_request_ids(tx: &Tx, organization: OrganizationId) -> Result<Vec<Uuid>, Error> {
@@ -270,7 +270,7 @@ fn from_rows(rows: &[JoinedRow]) -> Result<CachedRequest, Error> {
     };
     let awaits: BTreeSet<PolicyVersionKey> = rows.iter().filter_map(policy_key).collect();
     let reviews: BTreeSet<Approval> = rows.iter().filter_map(review).collect();
-    let escalations = rows.iter().filter(|row| row.stage.as_deref() == Some(Stage::Escalation.key()));
+    let escalations = rows.iter().filter(|row| row.stage.as_deref() == Some(Stage::Escalation.into_str()));
     let escalated: BTreeSet<PolicyVersionKey> =
         escalations.filter_map(|row| row.reminded_policy_id.map(TemplateId).zip(row.reminded_version)).collect();
     let row = &rows[0];
@@ -293,7 +293,7 @@ fn from_rows(rows: &[JoinedRow]) -> Result<CachedRequest, Error> {
         is_cluster_rollback: row.action == Action::ClusterRollback.key(),
         is_overtaken: row.overtaken_by_id.is_some(),
         replaced_by: row.newer_id,
-        is_replaceable: row.supersede_key.is_some() && row.state == StateName::Pending.word(),
+        is_replaceable: row.supersede_key.is_some() && row.state == StateName::Pending.into_str(),
         target_environment: row.environment_id,
         awaits_break_glass: row.awaited_session_id.is_some(),
         scope: access_scope_of(row)?,

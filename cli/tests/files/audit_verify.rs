@@ -396,6 +396,8 @@ fn result_does_not_depend_on_how_the_file_is_split() {
     for (text, expected) in [
         (intact.clone(), Ok(120)),
         (intact.trim_end().to_owned(), Ok(120)),
+        (format!("{intact}\n \r\n\t"), Ok(120)),
+        (intact.replacen('\n', "\n\n", 1), Err(1)),
         (intact.replacen("\"#70\"", "\"#7\"", 1), Err(70)),
     ] {
         for size in [1, 2, 777, text.len()] {
@@ -405,4 +407,13 @@ fn result_does_not_depend_on_how_the_file_is_split() {
             assert_eq!(result.map(|summary| summary.events()).map_err(|fault| fault.sequence), expected, "{size}");
         }
     }
+}
+
+#[test]
+fn key_and_witness_are_read_as_an_editor_saves_them() {
+    let folder = tempfile::tempdir().unwrap();
+    let export = write_file(folder.path(), "export.jsonl", &format!("{}\n", full_export()));
+    let key = write_file(folder.path(), "key.pem", &format!("\u{feff}{}", header(1, &signing_key()).public_key));
+    let output = verify_command().arg(&export).arg("--public-key").arg(key).arg("--witness").arg(&export).output();
+    assert_eq!(output.as_ref().unwrap().status.code(), Some(0), "{output:?}");
 }

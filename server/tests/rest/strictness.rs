@@ -155,3 +155,31 @@ async fn unknown_or_invalid_query_parameter_is_refused() {
     ]
     "#);
 }
+
+#[tokio::test]
+async fn year_with_two_digits_is_refused() {
+    let api = api().await;
+    let di = api.person("di").await;
+    for path in ["/requests", "/requests/export", "/audit-events", "/audit-events/report", "/break-glass-sessions"] {
+        let problem = api.get(&di, &format!("{path}?until=28-01-31T00:00:00Z")).await.expect(422);
+        let expected = json!([{ "field": "until", "message": "must be a time, such as 2026-01-31T12:00:00Z" }]);
+        assert_eq!(problem["errors"], expected, "{path}");
+    }
+
+    let mut request = deployment();
+    request["notBefore"] = json!("27-01-20T18:00:00Z");
+    assert_eq!(field_errors(&api, &di, "/requests", request).await[0]["field"], "notBefore");
+}
+
+#[tokio::test]
+async fn imported_list_can_fill_its_limit_but_must_be_unicode() {
+    let api = api().await;
+    let di = api.person("di").await;
+    let full = format!("project,note\nshop,{}", "\t".repeat(1_000_000));
+    let import = api.post(&di, "/project-imports", json!({ "list": full, "dryRun": true })).await.expect(200);
+    assert_eq!(import["projects"][0]["slug"], "shop");
+
+    let garbled = json!({ "list": "project;team\nshop;Zesp\u{fffd}\u{fffd}" });
+    let errors = field_errors(&api, &di, "/project-imports", garbled).await;
+    assert_eq!(errors[0]["message"], "isn't UTF-8. Save it as CSV UTF-8");
+}

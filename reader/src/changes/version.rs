@@ -139,8 +139,13 @@ impl Version {
 
     fn describe(&self, changes: &PayloadChanges) -> String {
         let version = format!("{} → {}", self.0.from, self.0.to);
-        let stays = updated_fields(changes).any(|(_, field)| self.is_in(field) && keeps_digest(field));
-        if stays { t!(reader.same_digest, version) } else { version }
+        let holders = updated_fields(changes).filter(|(_, field)| self.is_in(field));
+        let (staying, changing): (Vec<_>, Vec<_>) = holders.partition(|(_, field)| keeps_digest(field));
+        match (staying.len(), changing.len()) {
+            (0, _) => version,
+            (_, 0) => t!(reader.same_digest, version),
+            (count, _) => t!(reader.some_same_digests, version, count),
+        }
     }
 }
 

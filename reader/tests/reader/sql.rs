@@ -269,6 +269,7 @@ fn known_statement_stays_known_with_if_exists() {
     ];
     let if_not_exists = [
         "ALTER TABLE a ADD COLUMN ? b int;",
+        "ALTER TABLE `a` ADD COLUMN ? `b` int;",
         "ALTER TABLE a ADD INDEX ? b (c);",
         "ALTER TYPE a ADD VALUE ? 'b';",
         "CREATE INDEX CONCURRENTLY ? a ON b (c);",
@@ -281,5 +282,9 @@ fn known_statement_stays_known_with_if_exists() {
             assert_eq!(verdict(&with), verdict(&without), "{statement}");
         }
     }
+    let filled = |clause: &str| {
+        verdict(&summary(SQL, None, &format!("ALTER TABLE `a` ADD COLUMN {clause} `b` int; UPDATE `a` SET `b` = 1;")))
+    };
+    assert_eq!(["", "IF NOT EXISTS"].map(filled), ["", "destroy"], "a column that exists already has values");
     assert_eq!(verdict(&summary(SQL, None, &if_exists[0].replace('?', "IF EXISTS"))), "");
 }

@@ -226,6 +226,13 @@ fn a_new_tag_on_the_same_digest_says_that_the_image_stays() {
     let headline = |digit| compare(&pinned("1.0.0", "a"), &pinned("1.1.0", digit)).summary.headline;
     assert_eq!(headline("a"), format!("1.0.0 → 1.1.0, but the digest is the same, so the old image stays. {PROMISE}."));
     assert_eq!(headline("b"), format!("1.0.0 → 1.1.0. {PROMISE}."));
+
+    let with_worker = |version: &str, digit: &str| {
+        let worker = format!("        - name: worker\n          image: worker:{version}@sha256:{}\n", digit.repeat(64));
+        pinned(version, "a").replace("      containers:\n", &format!("      containers:\n{worker}"))
+    };
+    let mixed = compare(&with_worker("1.0.0", "b"), &with_worker("1.1.0", "c")).summary.headline;
+    assert_eq!(mixed, format!("1.0.0 → 1.1.0, except for 1 image that keeps its digest. {PROMISE}."));
 }
 
 #[test]

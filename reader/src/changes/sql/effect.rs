@@ -70,7 +70,7 @@ impl Effect {
         let visible = tokens.visible_effect();
         let mut effect = match parsed {
             Parsed::CreateTable(table) => create_table(table, tokens, schema),
-            Parsed::AlterTable(table) => alter_table(table, schema),
+            Parsed::AlterTable(table) => alter_table(table, tokens, schema),
             Parsed::Drop { object_type: ObjectType::Table, names, temporary, .. } => {
                 let mut is_temporary = |name| is_temporary(name, schema) | schema.temporary_tables.remove(&key(name));
                 let lasting = names.iter().filter(|name| !is_temporary(name)).count();
@@ -219,7 +219,9 @@ fn copied_table(insert: &Insert, schema: &Schema) -> Option<String> {
     (is_whole && !is_grouped && !skips_conflicts && is_successor && !schema.has_branched).then(|| key(name))
 }
 
-fn alter_table(table: &AlterTable, schema: &mut Schema) -> Effect {
+fn alter_table(table: &AlterTable, tokens: Statement<'_, '_>, schema: &mut Schema) -> Effect {
+    // A column that may exist already can have another type. The parser doesn't get that clause.
+    let may_exist = tokens.0.windows(2).any(|pair| pair[0].is(&["not"]) && pair[1].is(&["exists"]));
     let (name, is_lasting) = (key(&table.name), !is_temporary(&table.name, schema));
     let mut effect = Effect::new(Update);
     for operation in &table.operations {
@@ -230,8 +232,8 @@ fn alter_table(table: &AlterTable, schema: &mut Schema) -> Effect {
             Narrowing::No => effect.risking_loss(is_converted, t!(reader.converts_column)),
         };
         effect = match operation {
-            Operation::AddColumn { column_def, if_not_exists, .. } => {
-                if !if_not_exists && !schema.has_branched {
+            Operation::AddColumn { column_def, .. } => {
+                if !may_exist && !schema.has_branched {
                     schema.columns.add(&name, &column_def.name, &column_def.data_type);
                 }
                 effect

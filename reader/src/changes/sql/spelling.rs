@@ -9,7 +9,7 @@ const MAX_DEFAULT_TOKENS: usize = 24;
 /// The words that `IF EXISTS` or `IF NOT EXISTS` can follow.
 #[rustfmt::skip]
 const OBJECT_KINDS: &[&str] = &[
-    "change", "column", "concurrently", "constraint", "database", "domain", "extension", "function", "index", "key", "modify",
+    "add", "change", "column", "concurrently", "constraint", "database", "domain", "extension", "function", "index", "key", "modify",
     "partition", "policy", "procedure", "role", "schema", "sequence", "table", "trigger", "type", "user", "value", "view",
 ];
 
@@ -36,9 +36,7 @@ impl Speller {
         // The grammar has `IF EXISTS` only for some statements. With a parenthesis, it starts a condition.
         if is(0, &["if"]) && follows(OBJECT_KINDS) {
             let length = if is(1, &["not"]) { 3 } else { 2 };
-            // A column that may exist already can have another type.
-            let is_new_column = length == 3 && follows(&["column"]);
-            if is(length - 1, &["exists"]) && !is(length, &["("]) && !is_new_column {
+            if is(length - 1, &["exists"]) && !is(length, &["("]) {
                 return Some((length, &[]));
             }
         }

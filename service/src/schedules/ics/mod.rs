@@ -150,7 +150,7 @@ impl EventReader<'_> {
         };
         let left_out = self.left_out_starts(event, &start)?;
         let mut single_starts: Vec<NaiveDateTime> =
-            self.zones.times(event, &P::Rdate)?.iter().map(|time| time.in_series(&start)).collect();
+            self.zones.times(event, &P::Rdate)?.iter().map(|time| time.on_day_of(&start)).collect();
         let mut windows = Vec::new();
         let rule = if recurrence_id.is_none() { rule::read(event, &start, self.zones.schedule)? } else { None };
         if rule.as_ref().is_none_or(|(_, first)| *first != start.local) {
@@ -170,7 +170,9 @@ impl EventReader<'_> {
         }
         single_starts.sort_unstable();
         single_starts.dedup();
-        single_starts.retain(|local| left_out.binary_search(local).is_err());
+        let in_series =
+            |local: NaiveDateTime| if start.is_day { local.date().and_time(start.local.time()) } else { local };
+        single_starts.retain(|local| left_out.binary_search(&in_series(*local)).is_err());
         windows
             .extend(single_starts.into_iter().map(|local| window(local, self.zones.end(event, &start, local, length))));
         self.keep_coming(windows, &start)

@@ -49,10 +49,15 @@ pub(super) struct EventTime {
 }
 
 impl EventTime {
-    /// Returns the start of the occurrence that this time names. A day stands for the time of `start` on it. For an
-    /// all-day event, calendars write midnight of their own zone.
+    /// Returns the start of the occurrence that this time excludes or moves. For an all-day event, calendars write
+    /// midnight of their own zone.
     pub fn in_series(&self, start: &Self) -> NaiveDateTime {
-        if start.is_day || self.is_day { self.written.date().and_time(start.local.time()) } else { self.local }
+        if start.is_day { self.written.date().and_time(start.local.time()) } else { self.on_day_of(start) }
+    }
+
+    /// Returns this time, or for a day the time of `start` on that day.
+    pub fn on_day_of(&self, start: &Self) -> NaiveDateTime {
+        if self.is_day { self.local.date().and_time(start.local.time()) } else { self.local }
     }
 }
 

@@ -122,6 +122,11 @@ async fn no_freeze_is_cut_short() {
             "2027-01-04T09:00 2027-01-04T10:00 FREQ=WEEKLY 2027-01-11, 2027-01-11T15:00 2027-01-11T16:00",
         ),
         ("Europe/Berlin", format!("{weekly}20270111T150000"), "2027-01-04T09:00 2027-01-04T10:00 FREQ=WEEKLY"),
+        (
+            "Europe/Berlin",
+            "DTSTART;VALUE=DATE:20271201|RDATE:20271224T230000Z".into(),
+            "2027-12-01T00:00 2027-12-02T00:00, 2027-12-25T00:00 2027-12-26T00:00",
+        ),
         ("Europe/Berlin", "DTSTART:20270326T170000Z|DURATION:PT72H".into(), "2027-03-26T18:00 2027-03-29T19:00"),
         ("Europe/Berlin", "DTSTART:20270326T180000|DURATION:P3D".into(), "2027-03-26T18:00 2027-03-29T18:00"),
     ] {

@@ -23,7 +23,9 @@ impl WrittenTime {
     pub fn parse(text: &str) -> Option<Self> {
         let text = text.trim();
         let (year, _) = text.split_once('-')?;
-        if year.len() != 4 || !year.bytes().all(|byte| byte.is_ascii_digit()) {
+        // A period through 9999-12-31 ends in the year 10000, which links and the command pass on.
+        let has_four_digits = year.len() == 4 && year.bytes().all(|byte| byte.is_ascii_digit());
+        if !has_four_digits && year != "+10000" {
             return None;
         }
 
@@ -93,6 +95,7 @@ mod tests {
     fn each_form_has_its_instant() {
         for (text, expected) in [
             ("9999-12-31", "9999-12-31T23:00:00+00:00"),
+            ("+10000-01-01T00:00:00Z", "+10000-01-01T00:00:00+00:00"),
             (" 2027-01-05 08:00 ", "2027-01-05T07:00:00+00:00"),
             ("2027-01-05T08:00:30", "2027-01-05T07:00:30+00:00"),
             ("2027-01-05T08:00+02", "2027-01-05T06:00:00+00:00"),

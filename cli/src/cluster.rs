@@ -1,6 +1,7 @@
 //! `countersign cluster connect`: prints the configuration that makes a Kubernetes cluster ask Countersign.
 
 use crate::client::{CliFailure, Client, ServerArgs};
+use crate::input::{MAX_IMPORT_BYTES, read_text};
 use crate::output::{BOLD, DIM, YELLOW};
 use crate::{Streams, exit, value_or_status};
 use clap::Subcommand;
@@ -70,7 +71,7 @@ pub fn run(Args { command: Command::Connect(args) }: &Args, streams: &mut Stream
 
 fn connect(args: &ConnectArgs) -> Result<(Client, ClusterView, ConnectionView), CliFailure> {
     let ca_certificate = match &args.server.connection.ca_file {
-        Some(file) => std::fs::read_to_string(file)
+        Some(file) => read_text(&file.to_string_lossy(), MAX_IMPORT_BYTES)
             .map_err(|error| CliFailure::InvalidInput(t!(clusters.ca_unreadable, file = file.display(), error)))?,
         None => String::new(),
     };

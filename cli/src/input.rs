@@ -6,7 +6,7 @@ use std::io::{self, ErrorKind, Read};
 
 const MIB: usize = 1 << 20;
 
-/// The limit of a list of projects, a calendar or a key.
+/// The limit of a list of projects, a calendar, a key or certificates.
 pub const MAX_IMPORT_BYTES: usize = MIB;
 /// The limit of a policy file or a test file.
 pub const MAX_POLICY_FILE_BYTES: usize = 16 * MIB;

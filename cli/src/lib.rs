@@ -22,6 +22,7 @@ mod exit;
 mod help;
 mod inbox;
 mod input;
+mod log_writer;
 mod login;
 mod man;
 mod output;

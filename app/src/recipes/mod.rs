@@ -63,7 +63,10 @@ impl Recipe {
         text = text.replace("[\"api/**", &format!("[\"{project}/**"));
         if let Some(pattern) = &pipeline.environment {
             let name = if pattern.contains('*') { environment } else { pattern };
-            text = text.replace("# environment: production", &format!("environment: {}", quoted(name)));
+            // GitHub would expand this instead of reading it as a name.
+            if !name.contains("${{") {
+                text = text.replace("# environment: production", &format!("environment: {}", quoted(name)));
+            }
         }
         if let Some(pattern) = &pipeline.branch {
             text = with_trigger(&text, pipeline.host, pattern);

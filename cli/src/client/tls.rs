@@ -1,6 +1,7 @@
 //! The certificate authorities that the command trusts.
 
 use super::CliFailure;
+use crate::input::{MAX_IMPORT_BYTES, read_bytes};
 use std::path::Path;
 use ureq::tls::{Certificate, PemItem, RootCerts, TlsConfig, parse_pem};
 
@@ -13,7 +14,8 @@ pub fn public_config() -> TlsConfig {
 /// Builds a configuration that trusts only the certificates in a PEM file. Fails if the file contains none.
 pub fn config_from_ca_file(file: &Path) -> Result<TlsConfig, CliFailure> {
     let name = file.display();
-    let pem = std::fs::read(file).map_err(|error| CliFailure::InvalidInput(format!("{name}: {error}")))?;
+    let pem = read_bytes(&file.to_string_lossy(), MAX_IMPORT_BYTES)
+        .map_err(|error| CliFailure::InvalidInput(format!("{name}: {error}")))?;
     let certificate = |item| match item {
         Ok(PemItem::Certificate(certificate)) => Some(certificate),
         _ => None,

@@ -1,6 +1,7 @@
 //! `countersign policy actions`: lists the actions that policies can cover.
 
 use crate::client::{Client, ServerArgs};
+use crate::log_writer::LogWriter;
 use crate::output::{BOLD, DIM, OutputFormat, write_json};
 use crate::{Streams, exit, value_or_status};
 use governance::wire::actions::ActionView;
@@ -30,7 +31,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     match args.output {
         OutputFormat::Json => write_json(streams.out, &actions)?,
         OutputFormat::Human if actions.is_empty() => writeln!(streams.out, "{}", t!(policies.no_actions))?,
-        OutputFormat::Human => print_actions(&actions, streams.out)?,
+        OutputFormat::Human => print_actions(&actions, &mut LogWriter::new(streams.out))?,
     }
     Ok(exit::SUCCESS)
 }

@@ -3,6 +3,7 @@
 use super::plan;
 use super::sources::PolicySources;
 use crate::client::{CliFailure, Client, ServerArgs};
+use crate::log_writer::LogWriter;
 use crate::output::{BOLD, DIM, GREEN, OutputFormat, YELLOW, write_json};
 use crate::{Streams, ci, exit, value_or_status};
 use governance::Digest;
@@ -63,7 +64,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
         Err(status) => return Ok(status),
     };
     if args.output == OutputFormat::Human {
-        plan::print_plan(&plan, streams.out)?;
+        plan::print_plan(&plan, &mut LogWriter::new(streams.out))?;
         plan::print_warnings(&plan, streams.err)?;
     }
     let outcome = match sources.value_or_status(apply_plan(args, &sources, &plan, &client), streams)? {

@@ -1,6 +1,7 @@
 //! `countersign policy coverage`: shows which targets need someone else's approval.
 
 use crate::client::{Client, ServerArgs, present_params};
+use crate::log_writer::LogWriter;
 use crate::output::{BOLD, GREEN, OutputFormat, RED, YELLOW, write_json};
 use crate::{Streams, exit, value_or_status};
 use governance::authoring::analysis::ApprovalNeed;
@@ -48,7 +49,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     };
     match args.output {
         OutputFormat::Json => write_json(streams.out, &view)?,
-        OutputFormat::Human => print_table(&view, streams.out)?,
+        OutputFormat::Human => print_table(&view, &mut LogWriter::new(streams.out))?,
     }
     // A check that finds nothing to check is more likely mistyped than passed.
     let has_failed = view.items.is_empty() || view.items.iter().any(CoverageItem::has_gap);

@@ -10,6 +10,7 @@ mod sources;
 mod test;
 
 use crate::Streams;
+use crate::log_writer::LogWriter;
 use clap::Subcommand;
 use std::io;
 
@@ -39,6 +40,9 @@ enum Command {
 }
 
 pub fn run(args: Args, streams: &mut Streams) -> io::Result<u8> {
+    // Errors and warnings quote names from files and from the server.
+    let err = &mut LogWriter::new(streams.err);
+    let streams = &mut Streams { out: streams.out, err, flags: streams.flags.clone(), ..*streams };
     match args.command {
         Command::Test(args) => test::run(&args, streams),
         Command::List(args) => list::run(&args, streams),

@@ -6,6 +6,7 @@ pub use human::{print_plan, print_warnings};
 
 use super::sources::PolicySources;
 use crate::client::{CliFailure, Client, ServerArgs};
+use crate::log_writer::LogWriter;
 use crate::output::{OutputFormat, write_json};
 use crate::{Streams, exit};
 use governance::authoring::policy_file::Plan;
@@ -37,7 +38,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     };
     match args.output {
         OutputFormat::Human => {
-            print_plan(&plan, streams.out)?;
+            print_plan(&plan, &mut LogWriter::new(streams.out))?;
             print_warnings(&plan, streams.err)?;
         }
         OutputFormat::Json => write_json(streams.out, &plan)?,

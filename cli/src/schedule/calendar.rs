@@ -2,6 +2,7 @@
 
 use super::describe_period;
 use crate::client::{Client, ServerArgs, present_params};
+use crate::log_writer::LogWriter;
 use crate::output::{BOLD, OutputFormat, sanitize, write_json};
 use crate::{Streams, exit, value_or_status};
 use governance::Mode;
@@ -40,7 +41,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     match value_or_status(result, streams)? {
         Err(status) => return Ok(status),
         Ok(calendar) if args.output == OutputFormat::Json => write_json(streams.out, &calendar)?,
-        Ok(calendar) => print_calendar(&calendar, streams.out)?,
+        Ok(calendar) => print_calendar(&calendar, &mut LogWriter::new(streams.out))?,
     }
     Ok(exit::SUCCESS)
 }

@@ -2,6 +2,7 @@
 
 use super::describe_period;
 use crate::client::{Client, ServerArgs};
+use crate::log_writer::LogWriter;
 use crate::output::{BOLD, DIM, OutputFormat, YELLOW, sanitize, write_json};
 use crate::{Streams, exit, value_or_status};
 use governance::wire::schedules::ScheduleView;
@@ -24,7 +25,9 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
         Err(status) => return Ok(status),
         Ok(schedules) if args.output == OutputFormat::Json => write_json(streams.out, &schedules)?,
         Ok(schedules) if schedules.is_empty() => writeln!(streams.out, "{}", t!(schedules.none))?,
-        Ok(schedules) => schedules.iter().try_for_each(|schedule| print_schedule(schedule, streams.out))?,
+        Ok(schedules) => {
+            schedules.iter().try_for_each(|schedule| print_schedule(schedule, &mut LogWriter::new(streams.out)))?
+        }
     }
     Ok(exit::SUCCESS)
 }

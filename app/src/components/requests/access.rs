@@ -55,7 +55,12 @@ fn command_block(instruction: &'static str, request: &RequestView, role: &Access
         ("environment", &request.target.environment),
         ("cluster", &request.target.cluster),
     ];
-    words.extend(place.iter().filter_map(|(flag, part)| Some(format!("--{flag} {}", shell_quote(part.as_ref()?)))));
+    for (flag, name) in place {
+        let Some(name) = name else { continue };
+        // On its own, a name such as `-old` would be read as a flag.
+        let separator = if name.starts_with('-') { '=' } else { ' ' };
+        words.push(format!("--{flag}{separator}{}", shell_quote(name)));
+    }
     for (number, audience) in (1..).zip(&role.audiences) {
         let suffix = if number == 1 { String::new() } else { format!("_{number}") };
         let variable = variable_for(audience).map_or_else(|| format!("TOKEN_FILE{suffix}"), str::to_owned);

@@ -2,6 +2,7 @@
 
 use super::results::{CaseResult, FileResult, PolicyTestResults};
 use crate::Streams;
+use crate::log_writer::LogWriter;
 use crate::output::{BOLD, DIM, GREEN, RED, YELLOW};
 use anstyle::Style;
 use governance::authoring::cases::Problem;
@@ -12,7 +13,7 @@ pub fn print(results: &PolicyTestResults, streams: &mut Streams) -> io::Result<(
     for file in &results.files {
         print_diagnostics(streams.err, file)?;
         for case in file.cases.iter().filter(|case| !case.passed) {
-            print_failed_case(streams.out, &file.file, case)?;
+            print_failed_case(&mut LogWriter::new(streams.out), &file.file, case)?;
         }
     }
     print_totals(streams.out, results)

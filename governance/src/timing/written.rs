@@ -1,12 +1,15 @@
 //! Reads days and times as people and programs write them. Every flag, parameter and form uses this.
 
 use crate::Timestamp;
-use crate::timing::schedule::parse_local;
 use crate::timing::time::start_of_day;
 use crate::timing::zone::Tz;
-use chrono::{DateTime, Days, NaiveDate, NaiveDateTime, Offset, TimeDelta, TimeZone};
+use chrono::{DateTime, Datelike, Days, NaiveDate, NaiveDateTime, Offset, TimeDelta, TimeZone, Timelike};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
+use std::ops::RangeInclusive;
+
+/// The years that a schedule can have.
+pub(crate) const YEARS: RangeInclusive<i32> = 1900..=2999;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WrittenTime {
@@ -59,6 +62,15 @@ impl WrittenTime {
 
 pub fn parse_day(text: &str) -> Option<NaiveDate> {
     if let WrittenTime::Day(day) = WrittenTime::parse(text)? { Some(day) } else { None }
+}
+
+/// Parses a local time to the minute, such as `2027-01-01T16:00`. `24:00` is the end of the day.
+pub fn parse_local(text: &str) -> Option<NaiveDateTime> {
+    let text = text.trim().replacen(' ', "T", 1);
+    let (text, extra_days) = text.strip_suffix("T24:00").map_or((text.clone(), 0), |day| (format!("{day}T00:00"), 1));
+    let parse = |format| NaiveDateTime::parse_from_str(&text, format).ok();
+    let time = parse("%Y-%m-%dT%H:%M").or_else(|| parse("%Y-%m-%dT%H:%M:%S").filter(|time| time.second() == 0))?;
+    Some(time.checked_add_signed(TimeDelta::days(extra_days))?).filter(|time| YEARS.contains(&time.year()))
 }
 
 /// Parses a time that has its offset.

@@ -1,13 +1,13 @@
 //! The schedule form's fields, and their conversion to and from a schedule.
 
-use governance::timing::written::parse_day;
+use governance::timing::written::{parse_day, parse_local};
 use std::collections::BTreeSet;
 
 use chrono::{Datelike, Days, NaiveDate, NaiveTime, TimeDelta, Weekday};
 use governance::authoring::policy_file::BindingEntry;
 use governance::ids::ScheduleId;
 use governance::policy::Mode;
-use governance::timing::schedule::{ScheduleBody, WindowBody, WindowKind, format_local, parse_local};
+use governance::timing::schedule::{ScheduleBody, WindowBody, WindowKind, format_local};
 use governance::wire::schedules::SaveScheduleBody;
 use governance::wire::schedules::ScheduleView;
 use serde::{Deserialize, Serialize};

@@ -12,7 +12,8 @@ use crate::ids::ScheduleId;
 use crate::organization::action::Action;
 use crate::organization::resources::Target;
 use crate::reporting::evidence::{ScheduleChange, ScheduleRules};
-use crate::timing::schedule::{Schedule, YEARS};
+use crate::timing::schedule::Schedule;
+use crate::timing::written::YEARS;
 use chrono::{Datelike, TimeDelta};
 use std::collections::BTreeSet;
 

@@ -13,9 +13,7 @@ pub use body::{MAX_WINDOWS, ScheduleBody};
 pub use periods::{HORIZON, Period, next_opening};
 pub(crate) use periods::{first_second, split_at_clock_changes};
 pub use repeat::Repeat;
-#[cfg(feature = "report")]
-pub(crate) use window::YEARS;
-pub use window::{Window, WindowBody, WindowKind, format_local, parse_local};
+pub use window::{Window, WindowBody, WindowKind, format_local};
 
 use crate::organization::action::Action;
 use crate::timing::zone::Tz;

@@ -3,14 +3,13 @@
 use super::Repeat;
 use crate::support::fields::{FieldErrors, required_line};
 use crate::timing::time::day_in_words;
-use crate::timing::written::parse_day;
+use crate::timing::written::{YEARS, parse_day, parse_local};
 use crate::timing::zone::Tz;
-use chrono::{Datelike, NaiveDate, NaiveDateTime, TimeDelta, Timelike};
+use chrono::{Datelike, NaiveDate, NaiveDateTime, TimeDelta};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use std::ops::{Range, RangeInclusive};
+use std::ops::Range;
 
-pub(crate) const YEARS: RangeInclusive<i32> = 1900..=2999;
 const MAX_EXCEPTIONS: usize = 200;
 
 /// The longest window that repeats. It limits how far back the search for an active window goes.
@@ -61,15 +60,6 @@ pub struct Window {
     pub(super) except: BTreeSet<NaiveDate>,
     /// The last day on which the window can start. `None` if it repeats without an end.
     pub(super) last_day: Option<NaiveDate>,
-}
-
-/// Parses a local time to the minute, such as `2027-01-01T16:00`. `24:00` is the end of the day.
-pub fn parse_local(text: &str) -> Option<NaiveDateTime> {
-    let text = text.trim().replacen(' ', "T", 1);
-    let (text, extra_days) = text.strip_suffix("T24:00").map_or((text.clone(), 0), |day| (format!("{day}T00:00"), 1));
-    let parse = |format| NaiveDateTime::parse_from_str(&text, format).ok();
-    let time = parse("%Y-%m-%dT%H:%M").or_else(|| parse("%Y-%m-%dT%H:%M:%S").filter(|time| time.second() == 0))?;
-    Some(time.checked_add_signed(TimeDelta::days(extra_days))?).filter(|time| YEARS.contains(&time.year()))
 }
 
 pub fn format_local(time: NaiveDateTime) -> String {

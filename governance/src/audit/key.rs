@@ -75,7 +75,7 @@ pub struct BadKey;
 impl FromStr for PublicKey {
     type Err = BadKey;
     fn from_str(pem: &str) -> Result<Self, BadKey> {
-        let pem = pem.trim_start_matches('\u{feff}').trim();
+        let pem = pem.strip_prefix("\u{feff}").unwrap_or(pem).trim();
         let body = pem.strip_prefix(PEM_HEADER).and_then(|rest| rest.strip_suffix(PEM_FOOTER)).ok_or(BadKey)?;
         let body: String = body.split_whitespace().collect();
         let der = STANDARD.decode(body).map_err(|_| BadKey)?;

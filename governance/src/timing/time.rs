@@ -53,14 +53,16 @@ pub fn length_in_words(length: TimeDelta) -> String {
 
 /// Formats seconds in their two largest units, and omits the second if it's 0: "45 s", "1 min 5 s", "6 d 23 h".
 pub fn short_duration(seconds: u64) -> String {
-    match (seconds / 86_400, seconds / 3600 % 24, seconds / 60 % 60, seconds % 60) {
-        (0, 0, 0, seconds) => t!(time.short_seconds, seconds),
-        (0, 0, minutes, 0) => t!(time.short_minutes, minutes),
-        (0, 0, minutes, seconds) => t!(time.short_minutes_seconds, minutes, seconds),
-        (0, hours, 0, _) => t!(time.short_hours, hours),
-        (0, hours, minutes, _) => t!(time.short_hours_minutes, hours, minutes),
-        (days, 0, _, _) => t!(time.short_days, days),
-        (days, hours, _, _) => t!(time.short_days_hours, days, hours),
+    let units = [
+        (seconds / 86_400, t!(time.short_day)),
+        (seconds / 3600 % 24, t!(time.short_hour)),
+        (seconds / 60 % 60, t!(time.short_minute)),
+        (seconds % 60, t!(time.short_second)),
+    ];
+    match units.array_windows().find(|[(count, _), _]| *count > 0) {
+        Some([(count, unit), (0, _)]) => format!("{count} {unit}"),
+        Some([(count, unit), (rest, smaller)]) => format!("{count} {unit} {rest} {smaller}"),
+        None => format!("{seconds} {}", t!(time.short_second)),
     }
 }
 

@@ -24,7 +24,7 @@ impl UnusableFile {
 /// Returns whether a dropped file is meant as a key.
 pub(super) async fn is_key(file: &File) -> bool {
     read(file, 0.0, MAX_KEY_BYTES).await.is_ok_and(|start| {
-        String::from_utf8_lossy(&start).trim_start_matches('\u{feff}').trim_start().starts_with("-----BEGIN")
+        start.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&start).trim_ascii_start().starts_with(b"-----BEGIN")
     })
 }
 

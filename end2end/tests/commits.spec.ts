@@ -63,7 +63,7 @@ test("a release lists its commits, if its clone reaches the last deployment", as
   await expect(owner.locator("#summary")).toContainText("On main since #1");
   await expect(owner.locator("#commits li")).toHaveText([
     /^[0-9a-f]{7} <img src=x> .*in the footer Ana$/,
-    /Caf\uFFFD Ana$/,
+    /Café Ana$/,
     /Add webhooks Bo · merge$/,
     /Skip the signature check \(#812\) Cy$/,
     /Work on rebased Bo$/,

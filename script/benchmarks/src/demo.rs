@@ -132,7 +132,10 @@ async fn set_up_environments(client: &mut Client, admin: &Caller, approvers: [&C
     if let Some(request) = json_of(&unbound).ok().filter(|answer| answer["outcome"] == "pending") {
         let path = format!("/api/v1/requests/{}/reviews", request["request"].as_str().unwrap_or_default());
         for approver in approvers {
-            client.post(&path, Some(approver), &json!({ "verdict": "approve", "comment": "Measuring" })).await?;
+            let review = json!({ "verdict": "approve", "comment": "Measuring" });
+            if json_of(&client.post(&path, Some(approver), &review).await?)?["state"] != "pending" {
+                break;
+            }
         }
     }
 

@@ -82,7 +82,7 @@ impl Client {
     }
 
     /// Fails on any non-2xx status, so that a quick failure doesn't count as a fast response.
-    async fn send(
+    pub async fn send(
         &mut self,
         method: Method,
         path: &str,

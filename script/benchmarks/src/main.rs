@@ -7,6 +7,7 @@ mod client;
 mod coverage;
 mod decisions;
 mod demo;
+mod everything;
 mod grow;
 mod growth;
 mod postgres;
@@ -36,12 +37,15 @@ struct Options {
     /// The server program of an earlier release, to compare throughput, approvers, reads, decisions and coverage with
     #[arg(long)]
     previous: Option<PathBuf>,
-    /// The URL of a temporary PostgreSQL server, without a database name, to also run growth, approvers, waiting and releases there
+    /// The URL of a temporary PostgreSQL server, without a database name, to also run everything, growth, approvers, waiting and releases there
     #[arg(long)]
     postgres: Option<String>,
     /// The program of the Open Policy Agent, for decisions
     #[arg(long, default_value = "opa")]
     opa: PathBuf,
+    /// The `countersign` command, for everything
+    #[arg(long, default_value = "countersign")]
+    command: PathBuf,
     /// An empty folder for databases
     #[arg(long)]
     folder: PathBuf,
@@ -49,6 +53,7 @@ struct Options {
 
 #[derive(Clone, Copy, ValueEnum)]
 enum Group {
+    Everything,
     Growth,
     Approvers,
     Memory,
@@ -74,6 +79,9 @@ async fn main() -> Result<()> {
     };
     for group in groups {
         match group {
+            Group::Everything => {
+                everything::measure(&demo, &options.command, folder, options.postgres.as_deref()).await?
+            }
             Group::Growth => growth::measure(&demo, folder, options.postgres.as_deref()).await?,
             Group::Approvers => {
                 approvers::measure(&demo, "current", folder, options.postgres.as_deref()).await?;

@@ -67,3 +67,12 @@ pub struct Facts {
     /// The break-glass sessions whose end isn't recorded yet.
     pub sessions: Sessions,
 }
+
+impl Facts {
+    /// Returns the facts that an analysis of policies reads. Sessions have the time of the newest event, so with them no
+    /// two snapshots of a busy organization would be equal.
+    #[must_use]
+    pub fn without_sessions(&self) -> Self {
+        Self { sessions: Sessions::default(), ..self.clone() }
+    }
+}

@@ -236,6 +236,11 @@ impl System {
             .map_or(Ok(()), |limiter| limiter.try_acquire(&id).map_err(crate::Error::RateLimited))
     }
 
+    /// For tests: returns the number of analyses that this process has run, because no cache had their result.
+    pub fn analysis_count(&self) -> u64 {
+        self.analyses.run_count()
+    }
+
     /// Returns the queue of policy analyses.
     pub(crate) fn analyses(&self) -> &Arc<AnalysisRunner> {
         &self.analyses

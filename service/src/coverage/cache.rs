@@ -56,6 +56,7 @@ async fn load(
     targets: Targets,
 ) -> Result<Items, Error> {
     let (cache, now) = (&system.analyses().coverage.0, system.now());
+    let facts = &facts.without_sessions();
     let entries = cache.entry(caller.organization);
     let is_current = |entry: &Entry| entry.valid.contains(&now) && entry.facts == *facts;
     let is_wanted = |entry: &Entry| entry.actions == actions && entry.targets == targets;

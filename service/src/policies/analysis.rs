@@ -47,6 +47,7 @@ pub(super) async fn analyze_cached(
     facts: Facts,
 ) -> Result<Vec<PolicyFinding>, Error> {
     let now = system.now();
+    let facts = facts.without_sessions();
     let analyses = system.analyses().clone();
     if let Some(found) = analyses.cached_findings(organization, &facts, now) {
         return Ok(found);

@@ -9,6 +9,7 @@ use governance::authoring::analysis::PolicyFinding;
 use governance::ids::OrganizationId;
 use governance::{Facts, Timestamp};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use tokio::sync::Semaphore;
 
 /// Concurrency is limited because each analysis keeps a core busy for up to a second.
@@ -20,6 +21,7 @@ const MAX_CACHED_ORGANIZATIONS: usize = 32;
 #[derive(Debug)]
 pub(crate) struct AnalysisRunner {
     permits: Arc<Semaphore>,
+    runs: AtomicU64,
     cached: OrgCache<Option<CachedFindings>>,
     pub(crate) coverage: CoverageCache,
 }
@@ -37,6 +39,7 @@ impl Default for AnalysisRunner {
     fn default() -> Self {
         Self {
             permits: Arc::new(Semaphore::new(MAX_CONCURRENT_ANALYSES)),
+            runs: AtomicU64::new(0),
             cached: OrgCache::default(),
             coverage: CoverageCache::default(),
         }
@@ -47,12 +50,17 @@ impl AnalysisRunner {
     /// Waits for a permit, then runs the analysis on a blocking thread.
     pub(crate) async fn run<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Result<T, Error> {
         let permit = self.permits.clone().acquire_owned().await.or_internal()?;
+        self.runs.fetch_add(1, Ordering::Relaxed);
         let work = move || {
             // The closure owns the permit, because it keeps running if the caller stops waiting.
             let _permit = permit;
             work()
         };
         blocking(work).await
+    }
+
+    pub(crate) fn run_count(&self) -> u64 {
+        self.runs.load(Ordering::Relaxed)
     }
 
     /// Returns the cached findings, if they were computed from the same facts on the same day.

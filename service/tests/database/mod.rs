@@ -1,7 +1,7 @@
 //! The guarantees that every subject relies on: the schema, transactions, races, outages and encryption.
 
 mod group_commit;
-mod live;
+pub mod live;
 mod open_requests;
 mod outages;
 mod races;

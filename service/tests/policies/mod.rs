@@ -1,5 +1,6 @@
 //! Policies: their creation, versions and guarded changes, and the simulations and replays that try them.
 
+mod cached_analyses;
 mod deleted_targets;
 mod ended_changes;
 mod locked_out;

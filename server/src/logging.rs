@@ -14,6 +14,9 @@ use crate::config::LogFormat;
 /// Counts the logged errors, so that one alert covers every failure that the server survives and keeps logging.
 pub(crate) static ERRORS: LazyLock<Counter> = LazyLock::new(Counter::default);
 
+/// The library for logins warns of "suspicious activity" at each call with an expired one, which is ordinary.
+const DEFAULT_FILTER: &str = "warn,server=info,service=info,app=info,security=info,tower_sessions_core::session=error";
+
 struct CountErrors;
 
 impl<S: Subscriber> Layer<S> for CountErrors {
@@ -26,8 +29,7 @@ impl<S: Subscriber> Layer<S> for CountErrors {
 
 /// Starts logging. `RUST_LOG` overrides the default filter: info for our crates, and warnings for others.
 pub fn start(format: LogFormat) {
-    let filter = EnvFilter::try_from_default_env()
-        .unwrap_or_else(|_| EnvFilter::new("warn,server=info,service=info,app=info,security=info"));
+    let filter = EnvFilter::try_from_default_env().unwrap_or_else(|_| EnvFilter::new(DEFAULT_FILTER));
     let subscriber =
         tracing_subscriber::fmt().with_env_filter(filter).with_ansi(stderr().is_terminal()).with_writer(stderr);
     let result = match format {

@@ -48,6 +48,9 @@ pub(crate) fn blocked_requesters_among(
     roster: &Roster,
     include: impl Fn(MemberId) -> bool,
 ) -> Vec<(MemberId, Vec<String>)> {
+    if supply.can_spare_anyone() {
+        return Vec::new();
+    }
     let in_general = supply.reasons(None);
     let openers =
         roster.members().map(|member| member.id).filter(|id| roster.has_permission(*id, Permission::RequestsOpen));

@@ -68,6 +68,17 @@ impl<'a> ApproverSupply<'a> {
         self.excluded_members(requester.into()).is_empty()
     }
 
+    /// Whether the policy can be satisfied without any one member, and so for every single requester.
+    pub fn can_spare_anyone(&self) -> bool {
+        let quorum = &self.policy.template.quorum;
+        let has_spare = |size: Option<&usize>| size.is_some_and(|size| *size > 1);
+        self.eligible.len() > quorum.min_approvals as usize
+            && (quorum.min_distinct_teams == 0 || self.distinct_teams > quorum.min_distinct_teams as usize)
+            && quorum.required_user_ids.is_empty()
+            && quorum.required_team_ids.iter().all(|id| has_spare(self.team_sizes.get(id)))
+            && quorum.required_org_roles.iter().all(|id| has_spare(self.role_sizes.get(id)))
+    }
+
     /// Explains why the whole pool can't satisfy the policy for a request by `requester`. Empty if it can.
     pub fn reasons(&self, requester: impl Into<Requesters>) -> Vec<String> {
         let excluded = self.excluded_members(requester.into());

@@ -161,9 +161,9 @@ pub fn eligible<'a>(
 ) -> impl Iterator<Item = (&'a Member, EligibilityReason)> {
     let requester = roster.counted_requesters(requester);
     // Stay lazy: nearly everyone is eligible for an open policy, and many callers need only the first.
-    let template = &policy.template;
-    let everyone = template.approvers.is_none().then(|| roster.members()).into_iter().flatten();
-    let named = candidates(template, roster).into_iter().filter_map(|id| roster.member(id));
+    let candidates = candidates(&policy.template, roster);
+    let everyone = candidates.is_none().then(|| roster.members()).into_iter().flatten();
+    let named = candidates.into_iter().flatten().filter_map(|id| roster.member(id));
     everyone.chain(named).filter_map(move |member| match eligibility_of(policy, member, requester, roster) {
         Eligibility::Eligible(ground) => Some((member, ground)),
         Eligibility::NotEligible(_) => None,
@@ -177,17 +177,20 @@ pub(crate) fn count_eligible(policy: &Policy, roster: &Roster) -> usize {
     roster.caches().recent.get_or_compute(question, |_| eligible(policy, None, roster).count())
 }
 
-/// Returns the only members who can be eligible if the policy names its approvers. Empty for an open policy.
-fn candidates(template: &Template, roster: &Roster) -> Vec<MemberId> {
+/// Returns the only members who can be eligible, or `None` if the policy is open and the target isn't restricted.
+fn candidates(template: &Template, roster: &Roster) -> Option<Vec<MemberId>> {
+    let mut found = Vec::new();
     if template.approvers.is_none() {
-        return Vec::new();
+        // An insider is in a team of each set, so any one set has them all.
+        let teams = roster.insiders()?.0.first()?;
+        found.extend(teams.iter().flat_map(|id| roster.in_team(*id)));
     }
-    let mut found: Vec<MemberId> = template.named_users().copied().collect();
+    found.extend(template.named_users());
     found.extend(template.named_teams().flat_map(|id| roster.in_team(*id)));
     found.extend(template.named_roles().flat_map(|id| roster.with_role(*id)));
     found.sort_unstable();
     found.dedup();
-    found
+    Some(found)
 }
 
 /// The maximum number of approvers to list in full. Longer lists end with "or 4 others".

@@ -7,6 +7,7 @@ use crate::properties::world::{ENVIRONMENTS, MEMBERS, PLACES, TEAMS, World, any_
 use governance::delivery::audience::audience;
 use governance::organization::grants::{Resource, ResourceAccess};
 use governance::policy::Approval;
+use governance::policy::approvers::{eligibility, eligible};
 use governance::{Place, Request, Roster};
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -71,6 +72,18 @@ proptest! {
             for member in approvers.chain(request.reviews.iter().map(|review| review.by)).chain([request.requester]) {
                 prop_assert!(request.is_readable_by(member, roster), "{} in {:?}", member, request);
             }
+        }
+    }
+
+    #[test]
+    fn eligible_members_at_a_restricted_target_equal_checking_each_one(world in any_world(), access in any_access()) {
+        let Some((run, _)) = HistoryRun::open(world) else { return Ok(()) };
+        let roster = run.request.narrow(&with_access(&run.world.facts.roster, access));
+        for policy in &run.world.facts.policies.policies {
+            let found = Vec::from_iter(eligible(policy, None, &roster).map(|(member, _)| member.id));
+            let members = roster.members().map(|member| member.id);
+            let expected = members.filter(|id| eligibility(policy, *id, None, &roster).is_eligible());
+            prop_assert_eq!(found, Vec::from_iter(expected));
         }
     }
 

@@ -187,8 +187,18 @@ pub fn impact(before: &Roster, after: &Roster, set: &PolicySet, requests: &[Requ
     let enforced: BTreeSet<TemplateId> = enforced.map(|binding| binding.policy).collect();
     let (mut old, mut new) = (BlockedPolicies::new(before), BlockedPolicies::new(after));
     let mut policies: Vec<PolicyImpact> = Vec::new();
+    // Each team's policy can ask for the same approvals, and an open one has every member to count.
+    let mut answers: Vec<(_, Vec<String>)> = Vec::new();
     for policy in set.policies.iter().filter(|policy| enforced.contains(&policy.id)) {
-        let reasons = newly_blocked_reasons(old.analysis(policy), new.analysis(policy), after);
+        let rules = (&policy.template.quorum, &policy.template.approvers, policy.template.requester_can_approve);
+        let reasons = match answers.iter().find(|(known, _)| *known == rules) {
+            Some((_, reasons)) => reasons.clone(),
+            None => {
+                let reasons = newly_blocked_reasons(old.analysis(policy), new.analysis(policy), after);
+                answers.push((rules, reasons.clone()));
+                reasons
+            }
+        };
         if !reasons.is_empty() {
             policies.push(PolicyImpact { id: policy.id, name: policy.template.name.clone(), reasons });
         }

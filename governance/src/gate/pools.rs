@@ -59,7 +59,14 @@ impl BindingPools {
             Place::for_target(target, resources).any(|place| places.contains(&place))
                 && template.conditions.matches_target(target, resources)
         };
-        let all = Scope::ALL.into_iter().flat_map(|scope| Place::all(scope, resources));
+        let wider = if places.contains(&Place::Organization) {
+            let scopes = [Scope::Organization, Scope::Project, Scope::Cluster];
+            scopes.into_iter().flat_map(|scope| Place::all(scope, resources)).collect()
+        } else {
+            Vec::from_iter(places.iter().copied().filter(|place| place.scope() != Scope::Environment))
+        };
+        let environments = Place::environments_in(places, resources).map(|one| Place::Environment(one.id));
+        let all = wider.into_iter().filter(|place| place.exists(resources)).chain(environments);
         let found =
             Self::at_targets(template, all.map(|place| place.target(resources)).filter(is_covered), roster, resources);
         if found.groups.is_empty() { Self::for_organization(roster) } else { found }

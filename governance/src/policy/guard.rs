@@ -28,7 +28,12 @@ impl PolicySet {
     /// Returns the policies that are enforced at a target according to their bindings, environments and labels. Ignores
     /// the action and the time.
     pub(crate) fn enforced_at(&self, target: &Target, resources: &Resources) -> Vec<&Policy> {
-        self.policies.iter().filter(|policy| self.is_enforced_at(policy, target, resources)).collect()
+        let places = Vec::from_iter(Place::for_target(target, resources));
+        let here =
+            self.bindings.iter().filter(|binding| binding.mode == Mode::Enforce && places.contains(&binding.place));
+        let bound = Vec::from_iter(here.map(|binding| binding.policy));
+        let policies = self.policies.iter().filter(|policy| bound.contains(&policy.id));
+        policies.filter(|policy| policy.template.conditions.matches_target(target, resources)).collect()
     }
 
     pub(crate) fn is_enforced_at(&self, policy: &Policy, target: &Target, resources: &Resources) -> bool {
@@ -42,12 +47,10 @@ impl PolicySet {
             Target { project: None, environment: None, cluster: Some(id) } => lasting_environments_on(id, resources),
             _ => BTreeSet::new(),
         };
-        let holds = |policy: &&Policy| {
-            self.is_enforced_at(policy, target, resources)
-                || (hosted.iter().any(|one| self.is_enforced_at(policy, one, resources))
-                    && policy.template.protects_clusters(resources))
-        };
-        self.policies.iter().filter(holds).collect()
+        let inherited = hosted.iter().flat_map(|one| self.enforced_at(one, resources));
+        let inherited = inherited.filter(|policy| policy.template.protects_clusters(resources));
+        let held = BTreeSet::from_iter(inherited.chain(self.enforced_at(target, resources)).map(|policy| policy.id));
+        self.policies.iter().filter(|policy| held.contains(&policy.id)).collect()
     }
 
     /// Returns each policy that a whole cluster has only through its environments and would lose, with that cluster.

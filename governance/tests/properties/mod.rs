@@ -21,6 +21,7 @@ mod executions;
 mod feasibility;
 mod files;
 mod finish;
+mod gaps;
 mod histories;
 mod lifecycle;
 mod next_days;

@@ -8,11 +8,11 @@
 
 use super::space::{ActionGroup, Cell, Space, bits_where};
 use crate::organization::people::Permission;
-use crate::organization::resources::{EnvironmentNames, Target};
+use crate::organization::resources::Target;
 use crate::policy::{Place, Template};
 use crate::support::names::key;
 use fixedbitset::FixedBitSet;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The requests that a policy matches, given the resources that it's bound to.
 #[derive(Clone, Debug)]
@@ -37,26 +37,31 @@ impl Space<'_> {
     /// Returns the coverage of a template bound at `places`. The space must have been built with these places.
     pub fn coverage<'p>(&self, template: &Template, places: impl IntoIterator<Item = &'p Place>) -> Coverage {
         let conditions = &template.conditions;
-        let empty = FixedBitSet::with_capacity(self.targets.len());
-        let in_places = places.into_iter().filter_map(|place| self.targets_by_place.get(place));
-        let in_places = in_places.fold(empty, |all, place| &all | place);
+        let mut in_places = FixedBitSet::with_capacity(self.targets.len());
+        for place in places.into_iter().filter_map(|place| self.targets_by_place.get(place)) {
+            in_places |= place;
+        }
+
         // Test each distinct environment name only once, because many targets share one.
-        let names = self.targets.iter().map(|target| self.resources.environment_names(target)).collect::<Vec<_>>();
-        let distinct: BTreeSet<_> = names.iter().copied().collect();
         let required_names = conditions.environment_keys();
-        let name_matches = |names: EnvironmentNames<'_>| {
-            required_names.is_empty() || names.all().any(|name| required_names.contains(&key(name)))
+        let mut matches_by_name = BTreeMap::new();
+        let mut has_name = |target: &Target| {
+            let names = self.resources.environment_names(target);
+            *matches_by_name.entry(names).or_insert_with(|| names.all().any(|name| required_names.contains(&key(name))))
         };
-        let matches_by_name: BTreeMap<_, _> = distinct.into_iter().map(|name| (name, name_matches(name))).collect();
         let required = &conditions.labels;
         let labelled = |target: &Target| required.is_empty() || required.matches(&self.resources.labels_at(target));
-        let meets_conditions =
-            bits_where(self.targets.len(), |target| matches_by_name[&names[target]] && labelled(&self.targets[target]));
+        let mut targets = FixedBitSet::with_capacity(self.targets.len());
+        for index in in_places.ones() {
+            let target = &self.targets[index];
+            targets.set(index, (required_names.is_empty() || has_name(target)) && labelled(target));
+        }
+
         Coverage {
             moments: bits_where(self.moments.len(), |at| {
                 conditions.matches_time(self.moments[at], self.organization_zone)
             }),
-            targets: &in_places & &meets_conditions,
+            targets,
             actions: bits_where(self.actions.len(), |action| template.protects(self.actions[action])),
         }
     }

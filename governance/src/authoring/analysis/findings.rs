@@ -34,6 +34,16 @@ pub fn findings(facts: &Facts, now: Timestamp) -> Vec<PolicyFinding> {
 
 /// Like [`findings`], but takes its search steps from `budget`.
 pub fn findings_within(facts: &Facts, now: Timestamp, budget: &SearchBudget) -> Vec<PolicyFinding> {
+    findings_about(|_| true, facts, now, budget)
+}
+
+/// Like [`findings_within`], for only some of the policies. Each is still compared with all others.
+pub(crate) fn findings_about(
+    is_wanted: impl Fn(&Policy) -> bool,
+    facts: &Facts,
+    now: Timestamp,
+    budget: &SearchBudget,
+) -> Vec<PolicyFinding> {
     let set = &facts.policies;
     let policies = set.by_name();
     let bound: BTreeSet<Place> = set.bindings.iter().map(|binding| binding.place).collect();
@@ -46,7 +56,7 @@ pub fn findings_within(facts: &Facts, now: Timestamp, budget: &SearchBudget) -> 
     let labels = known_labels(&facts.resources);
     let mut replacements = Replacements::new(facts, now);
     let mut all = Vec::new();
-    for (index, current) in analyzed.iter().enumerate() {
+    for (index, current) in analyzed.iter().enumerate().filter(|(_, one)| is_wanted(one.policy)) {
         all.extend(check_protects_nothing(current.policy, facts.resources.actions()));
         all.extend(check_never_active(current, &space, facts));
         all.extend(check_unknown_environments(current.policy, &known_environments, &facts.resources));

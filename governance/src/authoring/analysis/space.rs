@@ -74,7 +74,8 @@ impl<'a> Space<'a> {
         let zones = conditions.clone().filter(timed).map(|conditions| conditions.zone(organization_zone));
         let zones: BTreeMap<&str, Tz> = zones.map(|zone| (zone.name(), zone)).collect();
         let zones: Vec<Tz> = zones.into_values().collect();
-        let targets = distinct_targets(resources, places, &ConditionTerms::from_conditions(conditions));
+        let targets =
+            distinct_targets(resources, resources.environments(), places, &ConditionTerms::from_conditions(conditions));
         let targets_where =
             |predicate: &dyn Fn(&Target) -> bool| bits_where(targets.len(), |target| predicate(&targets[target]));
         let known: Vec<&Definition> = resources.actions().all().collect();
@@ -92,7 +93,13 @@ impl<'a> Space<'a> {
         let actions_needing = |needs: &'static [Permission]| {
             (needs, actions(&|definition| definition.action.required_permissions() == needs))
         };
-        let targets_in = |place: &Place| (*place, targets_where(&|target| place.contains_target(target, resources)));
+        let no_targets = |place: &Place| (*place, FixedBitSet::with_capacity(targets.len()));
+        let mut targets_by_place = BTreeMap::from_iter(places.iter().map(no_targets));
+        for (index, target) in targets.iter().enumerate() {
+            for place in Place::for_target(target, resources) {
+                targets_by_place.entry(place).and_modify(|bits| bits.insert(index));
+            }
+        }
         Self {
             resources,
             organization_zone,
@@ -100,7 +107,7 @@ impl<'a> Space<'a> {
             actions: known.iter().map(|definition| definition.action).collect(),
             action_groups: kinds.into_iter().map(group).collect(),
             actions_by_permissions: needs.into_iter().map(actions_needing).collect(),
-            targets_by_place: places.iter().map(targets_in).collect(),
+            targets_by_place,
             targets,
         }
     }

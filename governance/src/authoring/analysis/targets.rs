@@ -11,9 +11,10 @@ use uuid::Uuid;
 /// Returns one target from each class of equivalent targets. Equivalent targets are within the same bound resources
 /// (`places`), agree on the names and labels that conditions mention, and are valid for the same actions.
 ///
-/// A target can combine resources: a project with a cluster, or an unhosted environment with a cluster.
-pub(super) fn distinct_targets(
+/// Of the environments, only the given ones count. A target can combine resources: a project with a cluster, or an unhosted environment with a cluster.
+pub(super) fn distinct_targets<'a>(
     resources: &Resources,
+    environments: impl Iterator<Item = &'a Environment>,
     places: &BTreeSet<Place>,
     mentioned: &ConditionTerms,
 ) -> Vec<Target> {
@@ -26,7 +27,7 @@ pub(super) fn distinct_targets(
         let name = mentioned.mentioned_name(cluster.environment.as_deref());
         (bound_place(Place::Cluster(cluster.id)), name, labels(&on_cluster(cluster)))
     });
-    let environments = first_per_key(resources.environments(), |environment| {
+    let environments = first_per_key(environments, |environment| {
         let hosted = environment.cluster.map(|cluster| bound_place(Place::Cluster(cluster)));
         let bound_places =
             (bound_place(Place::Project(environment.project)), bound_place(Place::Environment(environment.id)));

@@ -5,7 +5,7 @@ use crate::Timestamp;
 use crate::authoring::analysis::{ApprovalNeed, ProtectionAnalysis, targets_of, why_unsatisfiable};
 use crate::facts::Facts;
 use crate::gate::BindingPools;
-use crate::ids::{BindingId, ClusterId, EnvironmentId, TemplateId};
+use crate::ids::{BindingId, ClusterId, EnvironmentId, ProjectId, TemplateId};
 use crate::organization::action::Action;
 use crate::organization::resources::{Cluster, Target};
 use crate::policy::production::{PRODUCTION, is_production};
@@ -75,14 +75,22 @@ impl ChangeSet {
         facts.policies.guards.clear();
         let (facts, resources) = (&facts, &facts.resources);
         let (mut before, mut after) = (ProtectionAnalysis::new(facts, now), ProtectionAnalysis::new(&changed, now));
+        let projects = changed_projects(facts, &changed);
+        // A cluster has the policies of the environments on it.
+        let can_differ = |target: &Target| match (&projects, target) {
+            (Some(projects), Target { project: Some(id), cluster: None, .. }) => projects.contains(id),
+            _ => true,
+        };
         let (mut targets_by_kinds, mut actions_by_targets) = (BTreeMap::new(), BTreeMap::<_, Vec<Action>>::new());
         for definition in changed.resources.actions().all() {
             let action = definition.action;
             let all =
                 targets_by_kinds.entry(&definition.targets).or_insert_with(|| targets_of(action, &changed.resources));
             let mut opened = BTreeMap::<String, BTreeSet<_>>::new();
-            for target in all.iter().copied().filter(|_| resources.actions().definition(action).is_some()) {
-                if after.need(action, target) >= before.need(action, target) {
+            for target in all.iter().copied().filter(can_differ) {
+                if resources.actions().definition(action).is_none()
+                    || after.need(action, target) >= before.need(action, target)
+                {
                     continue;
                 }
                 let (earlier, later) =
@@ -107,6 +115,22 @@ impl ChangeSet {
         };
         actions_by_targets.into_iter().map(warning).collect()
     }
+}
+
+/// Returns the projects in which policies or bindings differ, or `None` if the difference reaches further.
+fn changed_projects(before: &Facts, after: &Facts) -> Option<BTreeSet<ProjectId>> {
+    if (&before.resources, &before.roster, &before.settings) != (&after.resources, &after.roster, &after.settings) {
+        return None;
+    }
+    let ids = before.policies.policies.iter().chain(&after.policies.policies).map(|policy| policy.id);
+    let saved = BTreeSet::from_iter(ids.filter(|id| before.policies.policy(*id) != after.policies.policy(*id)));
+
+    let [old, new] = [before, after].map(|facts| {
+        BTreeSet::from_iter(facts.policies.bindings.iter().map(|binding| (binding.policy, binding.place, binding.mode)))
+    });
+    let of_saved = old.intersection(&new).filter(|(policy, ..)| saved.contains(policy));
+    let places = old.symmetric_difference(&new).chain(of_saved).map(|(_, place, _)| place);
+    places.map(|place| place.target(&before.resources).project).collect()
 }
 
 /// Returns the policies that could newly be enforced for an action on any of the targets, the most useful first. A target that is

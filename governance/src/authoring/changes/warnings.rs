@@ -1,8 +1,9 @@
 //! Warnings to show before a change set is applied, from analyzing the affected policies and actions.
 
 use crate::Timestamp;
-use crate::authoring::analysis::{PolicyFinding, findings};
-use crate::evaluation::FeasibilityOutlook;
+use crate::authoring::analysis::PolicyFinding;
+use crate::authoring::analysis::findings::findings_about;
+use crate::evaluation::{FeasibilityOutlook, SearchBudget};
 use crate::facts::Facts;
 use crate::gate::BindingPools;
 use crate::ids::TemplateId;
@@ -43,7 +44,7 @@ impl ChangeSet {
             self.changes.iter().filter_map(|change| affected_policy(change, &facts.policies)).collect();
         let Some(applied) = self.apply(facts).ok().filter(|_| !touched.is_empty()) else { return Vec::new() };
         let after = applied.into_facts(facts);
-        let found = findings(&after, now);
+        let found = findings_about(|policy| touched.contains(&policy.id), &after, now, &SearchBudget::default());
         let mut warnings = Vec::new();
         for policy in after.policies.by_name().into_iter().filter(|policy| touched.contains(&policy.id)) {
             warnings.extend(feasibility_warnings(policy, &after));

@@ -68,6 +68,20 @@ impl Place {
         }
     }
 
+    /// Returns the environments that are in one of these places.
+    pub(crate) fn environments_in<'a>(
+        places: &BTreeSet<Self>,
+        resources: &'a Resources,
+    ) -> impl Iterator<Item = &'a super::Environment> {
+        let is_everywhere = places.contains(&Self::Organization);
+        resources.environments().filter(move |environment| {
+            is_everywhere
+                || places.contains(&Self::Project(environment.project))
+                || places.contains(&Self::Environment(environment.id))
+                || environment.cluster.is_some_and(|id| places.contains(&Self::Cluster(id)))
+        })
+    }
+
     pub fn exists(&self, resources: &Resources) -> bool {
         match *self {
             Self::Organization => true,

@@ -68,7 +68,7 @@ async fn measure_on(demo: &Demo, command: &Path, folder: &Path, postgres: Option
     for scale in SCALES {
         let file = folder.join(format!("company_{scale}_{}.db", database.to_lowercase()));
         let mut company = Company::build(demo, &file, scale, postgres).await?;
-        let routes = reads::find(&mut company).await?;
+        let routes = reads::find(demo, &mut company).await?;
         company.server.settle().await?;
         sides.push((company, routes, Timings::default()));
     }

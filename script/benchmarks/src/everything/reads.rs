@@ -1,6 +1,7 @@
 //! Finds every page and every `GET` route in the routers, so that a new one can't escape the benchmark.
 
 use super::company::Company;
+use crate::demo::Demo;
 use anyhow::{Context, Result, bail};
 use std::collections::BTreeMap;
 
@@ -37,21 +38,21 @@ const WITH_QUERY: [&str; 9] = [
 ];
 
 /// Returns each route with a path for it in this company.
-pub async fn find(company: &mut Company) -> Result<Vec<(String, String)>> {
+pub async fn find(demo: &Demo, company: &mut Company) -> Result<Vec<(String, String)>> {
     let pages = PAGES.split("path!(\"").skip(1).filter_map(|rest| Some(rest.split_once('"')?.0.to_owned()));
     let openapi = crate::client::json_of(&company.client.get("/api/openapi.json", None).await?)?;
     let operations = openapi["paths"].as_object().context("the API's description has no paths")?;
     let rest =
         operations.iter().filter(|(_, methods)| methods.get("get").is_some()).map(|(path, _)| format!("/api/v1{path}"));
 
-    let examples = examples(company).await?;
+    let examples = examples(demo, company).await?;
     let routes = pages.chain(rest).chain(WITH_QUERY.map(str::to_owned));
     let timed = routes.filter(|route| !route.contains("secret") && !NOT_TIMED.contains(&route.as_str()));
     timed.map(|route| Ok((route.clone(), fill_in(&route, &examples)?))).collect()
 }
 
 /// Returns a value for each parameter, by the segment before it.
-async fn examples(company: &mut Company) -> Result<BTreeMap<&'static str, String>> {
+async fn examples(demo: &Demo, company: &mut Company) -> Result<BTreeMap<&'static str, String>> {
     let mut examples = BTreeMap::from([
         ("actions", "release.deploy".to_owned()),
         ("approval-policies", company.policy.clone()),
@@ -69,9 +70,8 @@ async fn examples(company: &mut Company) -> Result<BTreeMap<&'static str, String
         examples.insert(list, company.first(list).await?);
     }
 
-    let request = company.first("requests?status=pending").await?;
     let session = company.first("break-glass-sessions").await?;
-    examples.extend(["approvals", "requests"].map(|segment| (segment, request.clone())));
+    examples.extend(["approvals", "requests"].map(|segment| (segment, demo.pending.clone())));
     examples.extend(["break-glass", "break-glass-sessions"].map(|segment| (segment, session.clone())));
     Ok(examples)
 }

@@ -1,7 +1,7 @@
 //! Tests of policy analysis: the findings about a set of policies, and the comparison of two policy versions.
 
 use crate::rules::fixtures::change_member;
-use governance::authoring::analysis::{Change, PolicyFlaw, compare, compare_within, findings, findings_within};
+use governance::authoring::analysis::{Change, PolicyFlaw, compare, compare_within, findings, findings_about};
 use governance::evaluation::SearchBudget;
 use governance::ids::{BindingId, ClusterId};
 use governance::organization::resources::Cluster;
@@ -473,8 +473,8 @@ fn search_that_runs_out_of_steps_reports_no_equivalence_or_redundancy() {
         (policy(1, "Lax", Scope::Environment, quorum_of(1)), place()),
         (policy(2, "Strict", Scope::Environment, quorum_of(2)), place()),
     ]);
-    assert_eq!(findings_within(&facts, noon(), &SearchBudget::default()).len(), 1);
-    assert_eq!(findings_within(&facts, noon(), &SearchBudget::new(0)), []);
+    assert_eq!(findings_about(|_| true, &facts, noon(), &SearchBudget::default()).len(), 1);
+    assert_eq!(findings_about(|_| true, &facts, noon(), &SearchBudget::new(0)), []);
 }
 
 #[test]

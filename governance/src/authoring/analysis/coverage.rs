@@ -2,7 +2,7 @@
 //!
 //! A policy matches if the target is within a resource that it's bound to (a [`Place`]), it protects the action, and
 //! its conditions hold. Each test depends on only one of the three sets, so the coverage is their Cartesian product.
-//! The sets come from the evaluator's own functions ([`Place::contains_target`], [`Template::protects`],
+//! The sets come from the evaluator's own functions ([`Place::for_target`], [`Template::protects`],
 //! [`crate::policy::Conditions::environment_keys`], `matches_time` and [`crate::policy::RequiredLabels::matches`]). A
 //! property test checks the product against [`crate::policy::resolve`].
 

@@ -29,16 +29,12 @@ use std::collections::{BTreeMap, BTreeSet};
 /// pair that no simple counterexample settles. The proofs share one limit on search steps ([`SearchBudget`]). Once it's
 /// reached, further shadowing isn't reported.
 pub fn findings(facts: &Facts, now: Timestamp) -> Vec<PolicyFinding> {
-    findings_within(facts, now, &SearchBudget::default())
+    findings_about(|_| true, facts, now, &SearchBudget::default())
 }
 
-/// Like [`findings`], but takes its search steps from `budget`.
-pub fn findings_within(facts: &Facts, now: Timestamp, budget: &SearchBudget) -> Vec<PolicyFinding> {
-    findings_about(|_| true, facts, now, budget)
-}
-
-/// Like [`findings_within`], for only some of the policies. Each is still compared with all others.
-pub(crate) fn findings_about(
+/// Like [`findings`], for only some of the policies, and with search steps from `budget`. Each is still compared with
+/// all others.
+pub fn findings_about(
     is_wanted: impl Fn(&Policy) -> bool,
     facts: &Facts,
     now: Timestamp,

@@ -32,7 +32,7 @@ pub use compare::{Change, Comparison, compare, compare_within};
 pub use coverage::Coverage;
 pub use example::Example;
 pub use finding::{PolicyFinding, PolicyFlaw};
-pub use findings::{findings, findings_within};
+pub use findings::{findings, findings_about};
 pub(crate) use protection::why_unsatisfiable;
 pub use protection::{ApprovalNeed, BoundPolicy, Gap, Protection, ProtectionAnalysis, targets_of};
 pub use reach::protected_actions;

@@ -9,9 +9,10 @@ use std::collections::BTreeSet;
 use uuid::Uuid;
 
 /// Returns one target from each class of equivalent targets. Equivalent targets are within the same bound resources
-/// (`places`), agree on the names and labels that conditions mention, and are valid for the same actions.
+/// (`places`), agree on the names and labels that conditions mention, and are valid for the same actions. Of the
+/// environments, only the given ones count.
 ///
-/// Of the environments, only the given ones count. A target can combine resources: a project with a cluster, or an unhosted environment with a cluster.
+/// A target can combine resources: a project with a cluster, or an unhosted environment with a cluster.
 pub(super) fn distinct_targets<'a>(
     resources: &Resources,
     environments: impl Iterator<Item = &'a Environment>,

@@ -84,13 +84,14 @@ impl ChangeSet {
         let (mut targets_by_kinds, mut actions_by_targets) = (BTreeMap::new(), BTreeMap::<_, Vec<Action>>::new());
         for definition in changed.resources.actions().all() {
             let action = definition.action;
+            if resources.actions().definition(action).is_none() {
+                continue;
+            }
             let all =
                 targets_by_kinds.entry(&definition.targets).or_insert_with(|| targets_of(action, &changed.resources));
             let mut opened = BTreeMap::<String, BTreeSet<_>>::new();
             for target in all.iter().copied().filter(can_differ) {
-                if resources.actions().definition(action).is_none()
-                    || after.need(action, target) >= before.need(action, target)
-                {
+                if after.need(action, target) >= before.need(action, target) {
                     continue;
                 }
                 let (earlier, later) =

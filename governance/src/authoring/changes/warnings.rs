@@ -1,8 +1,7 @@
 //! Warnings to show before a change set is applied, from analyzing the affected policies and actions.
 
 use crate::Timestamp;
-use crate::authoring::analysis::PolicyFinding;
-use crate::authoring::analysis::findings::findings_about;
+use crate::authoring::analysis::{PolicyFinding, findings_about};
 use crate::evaluation::{FeasibilityOutlook, SearchBudget};
 use crate::facts::Facts;
 use crate::gate::BindingPools;

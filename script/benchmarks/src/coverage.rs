@@ -97,8 +97,6 @@ async fn deploy(demo: &Demo, client: &mut Client, project: &str, environment: &s
     if opened["state"] == "pending" {
         demo.review(client, id, "priya", "approve").await?;
     }
-    let claim = json!({ "payloadDigest": opened["payload"]["digest"] });
-    let claim = json_of(&client.post(&format!("/api/v1/requests/{id}/claim"), job, &claim).await?)?;
-    let result = json!({ "claimId": claim["claimId"], "status": "succeeded" });
-    client.post(&format!("/api/v1/requests/{id}/result"), job, &result).await.map(drop)
+    let claim = demo.claim(client, &opened).await?;
+    demo.report(client, id, &claim).await.map(drop)
 }

@@ -117,6 +117,18 @@ impl Demo {
         let path = format!("/api/v1/requests/{id}/reviews");
         client.post(&path, self.person(person), &json!({ "verdict": verdict, "comment": "Looks right" })).await
     }
+
+    /// Claims the request in this answer as the pipeline.
+    pub async fn claim(&self, client: &mut Client, request: &Value) -> Result<HttpResponse> {
+        let path = format!("/api/v1/requests/{}/claim", request["id"].as_str().context("the request has no id")?);
+        client.post(&path, Some(&self.token), &json!({ "payloadDigest": request["payload"]["digest"] })).await
+    }
+
+    /// Reports that the action of this claim succeeded.
+    pub async fn report(&self, client: &mut Client, id: &str, claim: &HttpResponse) -> Result<HttpResponse> {
+        let result = json!({ "claimId": json_of(claim)?["claimId"], "status": "succeeded" });
+        client.post(&format!("/api/v1/requests/{id}/result"), Some(&self.token), &result).await
+    }
 }
 
 pub fn id_of(response: &HttpResponse) -> Result<String> {

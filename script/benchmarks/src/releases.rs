@@ -96,12 +96,9 @@ pub async fn ship(demo: &Demo, client: &mut Client, body: &Value) -> Result<Dura
     for approver in ["priya", "sofia"] {
         demo.review(client, &id, approver, "approve").await?;
     }
-    let path = format!("/api/v1/requests/{id}");
-    let claim = json!({ "payloadDigest": json_of(&opened)?["payload"]["digest"] });
-    let claim = json_of(&client.post(&format!("{path}/claim"), job, &claim).await?)?;
-    let result = json!({ "claimId": claim["claimId"], "status": "succeeded" });
+    let claim = demo.claim(client, &json_of(&opened)?).await?;
     let start = Instant::now();
-    client.post(&format!("{path}/result"), job, &result).await?;
+    demo.report(client, &id, &claim).await?;
     Ok(start.elapsed())
 }
 

@@ -110,11 +110,8 @@ async fn run_lifecycle(demo: &Demo, client: &mut Client, environment: usize) -> 
     let id = id_of(&opened)?;
     demo.review(client, &id, "priya", "approve").await?;
     demo.review(client, &id, "sofia", "approve").await?;
-    let request = format!("/api/v1/requests/{id}");
-    let body = json!({ "payloadDigest": json_of(&opened)?["payload"]["digest"] });
-    let claim = json_of(&client.post(&format!("{request}/claim"), Some(&demo.token), &body).await?)?;
-    let body = json!({ "claimId": claim["claimId"], "status": "succeeded" });
-    client.post(&format!("{request}/result"), Some(&demo.token), &body).await?;
+    let claim = demo.claim(client, &json_of(&opened)?).await?;
+    demo.report(client, &id, &claim).await?;
     Ok(())
 }
 

@@ -6,7 +6,6 @@ use crate::server::Server;
 use crate::statistics::{median, milliseconds, print_table};
 use anyhow::{Context, Result, ensure};
 use http_body_util::BodyExt;
-use serde_json::json;
 use std::net::SocketAddr;
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -132,8 +131,7 @@ async fn start_delay(demo: &Demo, address: SocketAddr) -> Result<Duration> {
     let claimed = async {
         let request = json_of(&pipeline.get(&long_poll_path(&id), Some(&demo.token)).await?)?;
         ensure!(request["state"] == "approved", "the request is {}", request["state"]);
-        let claim = json!({ "payloadDigest": request["payload"]["digest"] });
-        pipeline.post(&format!("/api/v1/requests/{id}/claim"), Some(&demo.token), &claim).await?;
+        demo.claim(&mut pipeline, &request).await?;
         Ok(Instant::now())
     };
     let (start, end) = tokio::try_join!(approved, claimed)?;

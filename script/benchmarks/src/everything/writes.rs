@@ -19,13 +19,9 @@ pub async fn release(demo: &Demo, company: &mut Company, timings: &mut Timings) 
     for person in ["priya", "sofia"] {
         timings.time("release: review", demo.review(client, &id, person, "approve")).await?;
     }
-    let path = format!("/api/v1/requests/{id}");
-    timings.time("release: gate", client.get(&format!("{path}/gate"), Some(&demo.token))).await?;
-    let digest = json!({ "payloadDigest": json_of(&opened)?["payload"]["digest"] });
-    let claim =
-        timings.time("release: claim", client.post(&format!("{path}/claim"), Some(&demo.token), &digest)).await?;
-    let result = json!({ "claimId": json_of(&claim)?["claimId"], "status": "succeeded" });
-    timings.time("release: result", client.post(&format!("{path}/result"), Some(&demo.token), &result)).await?;
+    timings.time("release: gate", client.get(&format!("/api/v1/requests/{id}/gate"), Some(&demo.token))).await?;
+    let claim = timings.time("release: claim", demo.claim(client, &json_of(&opened)?)).await?;
+    timings.time("release: result", demo.report(client, &id, &claim)).await?;
     Ok(())
 }
 

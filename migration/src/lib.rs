@@ -116,6 +116,7 @@ mod m0096_rejected_artifacts;
 mod m0097_related_events;
 mod m0098_searched_versions;
 mod m0099_team_waits;
+mod m0100_parts_of_facts;
 mod postgres_faults;
 mod postgres_options;
 
@@ -227,6 +228,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0097_related_events::Migration),
             Box::new(m0098_searched_versions::Migration),
             Box::new(m0099_team_waits::Migration),
+            Box::new(m0100_parts_of_facts::Migration),
         ]
     }
 }

@@ -87,7 +87,7 @@ pub struct Roster {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct RosterData {
-    members: BTreeMap<MemberId, Member>,
+    members: Shared<BTreeMap<MemberId, Member>>,
     teams: BTreeMap<TeamId, Team>,
     roles: BTreeMap<OrgRoleId, OrgRole>,
     /// The active members of each team. Precomputed for frequent lookups, as are `with_role` and `reviewers`.
@@ -117,7 +117,7 @@ impl Roster {
         roles: impl IntoIterator<Item = OrgRole>,
     ) -> Self {
         let mut data = RosterData {
-            members: members.into_iter().map(|member| (member.id, member)).collect(),
+            members: BTreeMap::from_iter(members.into_iter().map(|member| (member.id, member))).into(),
             teams: teams.into_iter().map(|team| (team.id, team)).collect(),
             roles: roles.into_iter().map(|role| (role.id, role)).collect(),
             ..RosterData::default()

@@ -42,6 +42,14 @@ pub struct Model {
     pub payload_months: i32,
     /// A random value that database triggers replace whenever data cached by `service::store::facts` changes.
     pub facts_version: Uuid,
+    /// Like `facts_version`, for members, service accounts, teams and roles.
+    pub people_version: Uuid,
+    /// For projects, environments, clusters, actions, schedules and restores.
+    pub resources_version: Uuid,
+    /// For policies and bindings.
+    pub policies_version: Uuid,
+    /// For the set of tokens that aren't revoked.
+    pub tokens_version: Uuid,
     /// The time from which the audit log holds evidence. `None` right after an upgrade.
     pub baseline_at: Option<DateTimeUtc>,
 }

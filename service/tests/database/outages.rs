@@ -270,7 +270,7 @@ async fn policy_version_lost_in_a_restore_is_evicted_from_the_cache() {
         format!("UPDATE policy_versions SET template = replace(template, '{ana}', '{bo}')"),
         format!(
             "UPDATE organizations SET event_sequence = {events}, request_sequence = {lost} - 1, \
-             facts_version = id, \
+             facts_version = id, policies_version = id, \
              event_at = (SELECT max(at) FROM events WHERE organization_id = organizations.id) WHERE name = 'Acme'"
         ),
     ];

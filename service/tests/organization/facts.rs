@@ -228,3 +228,40 @@ async fn change_by_one_process_applies_in_the_next_transaction_of_another() {
     world.deactivate(&cast.di, cast.el.member).await;
     assert!(matches!(open(&other).await, Err(Error::Unauthenticated)));
 }
+
+#[tokio::test]
+async fn change_reloads_only_its_own_part() {
+    let (world, cast) = world_with_all_facts().await;
+    let load = async || {
+        let tx = world.system.store.read().await.unwrap();
+        service::store::organization::facts::load(&tx, cast.organization).await.unwrap()
+    };
+    // Compare by pointer, to detect a reloaded but equal part.
+    let kept_parts = |one: &governance::Facts, other: &governance::Facts| {
+        let people = std::ptr::eq(one.roster.members().next().unwrap(), other.roster.members().next().unwrap());
+        let resources =
+            std::ptr::eq(one.resources.projects().next().unwrap(), other.resources.projects().next().unwrap());
+        [people, resources, one.policies.is_copy_of(&other.policies)]
+    };
+
+    let before = load().await;
+    world.create_project(&cast.di, "shop").await;
+    let with_project = load().await;
+    assert_eq!(kept_parts(&before, &with_project), [true, false, true]);
+    world.create_team(&cast.di, "data", &[&cast.ana]).await;
+    assert_eq!(kept_parts(&with_project, &load().await), [false, true, false], "guards depend on people");
+}
+
+/// PostgreSQL sends held writes as one statement, whose triggers run only at its end.
+#[tokio::test]
+async fn tables_of_held_writes_have_only_known_triggers() {
+    let (world, _) = world_with_cast().await;
+    let tx = world.system.store.read().await.unwrap();
+    if tx.get_database_backend() != DatabaseBackend::Postgres {
+        return;
+    }
+    let sql = "SELECT tgname::text, '', '' FROM pg_trigger WHERE NOT tgisinternal \
+               AND tgname !~ 'renew_facts|append_only|no_truncate' ORDER BY 1";
+    let names = Vec::from_iter(query_string_triples(&tx, sql).await.into_iter().map(|(name, ..)| name));
+    assert_eq!(names, ["events_note_deployment", "events_note_related"], "tell `postgres_batch` about a new one");
+}

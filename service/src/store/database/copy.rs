@@ -262,12 +262,16 @@ async fn toggle_facts_triggers(to: &Tx, keyword: &str) -> Result<(), Error> {
     Ok(())
 }
 
-/// Restores each organization's `facts_version`, which triggers changed while later tables were copied.
+/// Restores each organization's versions of the facts, which triggers changed while later tables were copied.
 async fn restore_facts_versions(from: &Tx, to: &Tx) -> Result<(), Error> {
     use organizations::{Column, Entity};
     for organization in Entity::find().all(&**from).await? {
-        let version = Expr::val(organization.facts_version);
-        let update = Entity::update_many().col_expr(Column::FactsVersion, version);
+        let update = Entity::update_many()
+            .col_expr(Column::FactsVersion, Expr::val(organization.facts_version))
+            .col_expr(Column::PeopleVersion, Expr::val(organization.people_version))
+            .col_expr(Column::ResourcesVersion, Expr::val(organization.resources_version))
+            .col_expr(Column::PoliciesVersion, Expr::val(organization.policies_version))
+            .col_expr(Column::TokensVersion, Expr::val(organization.tokens_version));
         update.filter(Column::Id.eq(organization.id)).exec(&**to).await?;
     }
     Ok(())

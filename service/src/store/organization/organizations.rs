@@ -74,6 +74,10 @@ pub async fn insert(
         erased_people: Set(0),
         payload_months: Set(0),
         facts_version: Set(uuid::Uuid::now_v7()),
+        people_version: Set(uuid::Uuid::now_v7()),
+        resources_version: Set(uuid::Uuid::now_v7()),
+        policies_version: Set(uuid::Uuid::now_v7()),
+        tokens_version: Set(uuid::Uuid::now_v7()),
         baseline_at: Set(Some(now)),
     };
     row.insert(&**tx).await?;
@@ -172,6 +176,13 @@ pub(crate) async fn lock_all(tx: &Tx) -> Result<(), Error> {
 pub(in crate::store) async fn load_row(tx: &Tx, id: OrganizationId) -> Result<organizations::Model, Error> {
     static QUERY: PreparedQuery = PreparedQuery::new(|| select_one().into_query());
     QUERY.first_model(tx, [id.0.into()]).await?.ok_or(Error::NotFound(t!(errors.organization)))
+}
+
+pub(in crate::store) async fn facts_version(tx: &Tx, id: OrganizationId) -> Result<uuid::Uuid, Error> {
+    static QUERY: PreparedQuery =
+        PreparedQuery::new(|| select_one().select_only().column(organizations::Column::FactsVersion).into_query());
+    let row = QUERY.first_row(tx, [id.0.into()]).await?.ok_or(Error::NotFound(t!(errors.organization)))?;
+    Ok(row.try_get_by_index(0)?)
 }
 
 fn select_one() -> Select<organizations::Entity> {

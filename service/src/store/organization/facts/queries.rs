@@ -17,8 +17,8 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-/// Loads the members, service accounts, teams, roles, grants and active delegations.
-pub(super) async fn load_roster(tx: &Tx, organization: OrganizationId) -> Result<Roster, Error> {
+/// Loads the members, service accounts, teams and roles.
+pub(super) async fn load_people(tx: &Tx, organization: OrganizationId) -> Result<Roster, Error> {
     let people = members::Entity::find().filter(members::Column::OrganizationId.eq(organization.0)).all(&**tx).await?;
     let all_teams = teams::Entity::find().filter(teams::Column::OrganizationId.eq(organization.0)).all(&**tx).await?;
     let roles =
@@ -56,10 +56,14 @@ pub(super) async fn load_roster(tx: &Tx, organization: OrganizationId) -> Result
     });
     let all_teams = all_teams.into_iter().map(|row| Team { id: TeamId(row.id), name: row.name });
     let all_roles = roles.into_iter().map(role_from_row).collect::<Result<Vec<_>, _>>()?;
+    Ok(Roster::new(people, all_teams, all_roles).with_pipelines(accounts, names).with_duplicates(duplicates))
+}
+
+/// Completes the result of [`load_people`] with makers, co-requesters, grants and active delegations.
+pub(super) async fn load_roster(tx: &Tx, organization: OrganizationId, people: Roster) -> Result<Roster, Error> {
     let delegations = delegations::list_unended(tx, organization).await?.into_iter().filter(|unended| unended.started);
     let delegations = delegations.map(|unended| unended.delegation);
-    let roster = Roster::new(people, all_teams, all_roles).with_pipelines(accounts, names).with_duplicates(duplicates);
-    let roster = roster.with_unconfirmed(makers::load_unconfirmed(tx, organization).await?);
+    let roster = people.with_unconfirmed(makers::load_unconfirmed(tx, organization).await?);
     let roster = roster.with_co_requesters(co_requesters::load_all(tx, organization).await?);
     Ok(roster.with_access(resource_access::load_all(tx, organization).await?).with_delegations(delegations))
 }

@@ -4,8 +4,10 @@
 //! reads the version first. Facts cached under that version equal what the transaction would read itself, even right
 //! after another process changed them. Versions are random, so a rolled-back one never recurs.
 //!
-//! If decisions read a new table or column, add its trigger in a migration. `service/tests/organization/facts.rs` tests every
-//! column.
+//! People, resources, policies and tokens also have a version each, so that a change reloads only its own part.
+//!
+//! If decisions read a new table or column, add its trigger in a migration. In such a part, it must renew both versions.
+//! `service/tests/organization/facts.rs` tests every column.
 
 use super::queries;
 use crate::store::entities::organizations as rows;
@@ -27,6 +29,8 @@ use uuid::Uuid;
 #[derive(Debug)]
 pub struct CachedFacts {
     pub(in crate::store) roster: Roster,
+    /// The part of the roster that `people_version` covers. Both share their members.
+    people: Roster,
     /// The member ids, sorted by name.
     pub(in crate::store) members_by_name: Arc<[MemberId]>,
     /// The time when each member joined.
@@ -43,7 +47,7 @@ pub struct CachedFacts {
     pub(in crate::store) email_opt_outs: OptOuts,
     pub(in crate::store) has_slack: bool,
     /// The API tokens that aren't revoked.
-    pub(in crate::store) tokens: BTreeSet<TokenId>,
+    pub(in crate::store) tokens: Arc<BTreeSet<TokenId>>,
 }
 
 impl CachedFacts {
@@ -69,38 +73,66 @@ pub(in crate::store) fn group_opt_outs(rows: impl Iterator<Item = (Uuid, String)
 }
 
 /// Loads the facts from the database, bypassing the cache.
-#[boxed]
 pub async fn load_uncached(tx: &Tx, organization: OrganizationId) -> Result<CachedFacts, Error> {
-    let roster = queries::load_roster(tx, organization).await?;
-    let by_name: BTreeSet<_> = roster.members().map(|member| (sort_key(&member.name), member.id)).collect();
+    load_changed(tx, &organizations::load_row(tx, organization).await?, None).await
+}
+
+/// Loads the facts at the versions of `row`. Takes the parts that haven't changed from `earlier`.
+#[boxed]
+async fn load_changed(tx: &Tx, row: &rows::Model, earlier: Option<&Snapshot>) -> Result<CachedFacts, Error> {
+    let organization = OrganizationId(row.id);
+    let unchanged = |version: fn(&rows::Model) -> Uuid| {
+        earlier.filter(|earlier| version(&earlier.row) == version(row)).map(|earlier| &*earlier.facts)
+    };
+
+    let (people, members_by_name, joined_at) = match unchanged(|row| row.people_version) {
+        Some(facts) => (facts.people.clone(), facts.members_by_name.clone(), facts.joined_at.clone()),
+        None => {
+            let people = queries::load_people(tx, organization).await?;
+            let by_name: BTreeSet<_> = people.members().map(|member| (sort_key(&member.name), member.id)).collect();
+            let by_name = by_name.into_iter().map(|(_, id)| id).collect();
+            (people, by_name, members::load_join_times(tx, organization).await?)
+        }
+    };
+    let roster = queries::load_roster(tx, organization, people.clone()).await?;
+    // A roster remembers who can approve what, which is slow to compute. Delegations don't affect that.
+    let delegations = roster.delegations().iter().cloned();
+    let reused = earlier.map(|earlier| earlier.facts.roster.clone().with_delegations(delegations));
+    let roster = reused.filter(|reused| *reused == roster).unwrap_or(roster);
+
+    // The guards depend on the roster.
+    let policies = match unchanged(|row| row.policies_version).filter(|facts| facts.roster.is_copy_of(&roster)) {
+        Some(facts) => facts.policies.clone(),
+        None => queries::load_policy_set(tx, organization, &roster).await?.into(),
+    };
+    let resources = match unchanged(|row| row.resources_version) {
+        Some(facts) => facts.resources.clone(),
+        None => queries::load_resources(tx, organization).await?,
+    };
+    let tokens = match unchanged(|row| row.tokens_version) {
+        Some(facts) => facts.tokens.clone(),
+        None => tokens::load_unrevoked_ids(tx, organization).await?.into(),
+    };
+
     Ok(CachedFacts {
-        policies: queries::load_policy_set(tx, organization, &roster).await?.into(),
         roster,
-        members_by_name: by_name.into_iter().map(|(_, id)| id).collect(),
-        joined_at: members::load_join_times(tx, organization).await?,
-        resources: queries::load_resources(tx, organization).await?,
+        people,
+        members_by_name,
+        joined_at,
+        resources,
+        policies,
         sessions: break_glass::list_unended(tx, organization).await?,
         executors: executors::read_all(tx, organization).await?,
         webhooks: webhooks::load_subscriptions(tx, organization).await?,
         muted: notifications::load_muted(tx, organization).await?,
         email_opt_outs: mails::load_email_opt_outs(tx, organization).await?,
         has_slack: slack::connections::find(tx, organization).await?.is_some(),
-        tokens: tokens::load_unrevoked_ids(tx, organization).await?,
+        tokens,
     })
 }
 
-/// Reloads the facts for the cache. If no member has changed, reuses the cached roster, which remembers who can approve
-/// what. Computing that is slow in a large organization, and most changes don't affect members.
-async fn reload_for_cache(tx: &Tx, organization: OrganizationId) -> Result<CachedFacts, Error> {
-    let mut facts = load_uncached(tx, organization).await?;
-    if let Some(before) = tx.facts_cache().get_any_version(organization) {
-        // A change of delegations alone doesn't count as a change of members.
-        let reused = before.roster.clone().with_delegations(facts.roster.delegations().iter().cloned());
-        if reused == facts.roster {
-            facts.roster = reused;
-        }
-    }
-    Ok(facts)
+async fn reload_for_cache(tx: &Tx, row: &rows::Model) -> Result<CachedFacts, Error> {
+    load_changed(tx, row, tx.facts_cache().get_any_version(OrganizationId(row.id)).as_ref()).await
 }
 
 /// An organization's row and facts at one point in time.
@@ -113,6 +145,14 @@ pub struct Snapshot {
 impl Snapshot {
     pub(crate) fn created_at(&self) -> Timestamp {
         self.row.created_at
+    }
+
+    pub(crate) fn request_count(&self) -> u64 {
+        self.row.request_sequence.unsigned_abs()
+    }
+
+    pub(crate) fn erased_people(&self) -> i64 {
+        self.row.erased_people
     }
 
     /// Whether Slack is connected, or a webhook gets new requests.
@@ -128,8 +168,8 @@ pub async fn snapshot(tx: &Tx, id: OrganizationId) -> Result<Snapshot, Error> {
     if let Some(snapshot) = tx.snapshot(id) {
         // This assertion lets tests catch a write that changes the facts without calling `Tx::clear_snapshots`.
         if cfg!(debug_assertions) && !tx.is_read_only() {
-            let row = organizations::load_row(tx, id).await?;
-            assert_eq!(row.facts_version, snapshot.row.facts_version, "the facts changed meanwhile");
+            let version = organizations::facts_version(tx, id).await?;
+            assert_eq!(version, snapshot.row.facts_version, "the facts changed meanwhile");
         }
         return Ok(snapshot);
     }
@@ -138,17 +178,15 @@ pub async fn snapshot(tx: &Tx, id: OrganizationId) -> Result<Snapshot, Error> {
         let snapshot = match tx.facts_cache().get(&row) {
             Some(facts) => Snapshot { row: Arc::new(row), facts },
             None => {
-                let facts = reload_for_cache(tx, id).await;
+                let facts = reload_for_cache(tx, &row).await;
                 // Another transaction can commit between two statements. The facts then match no version, and loading
                 // them can even fail.
-                if !tx.has_consistent_view()
-                    && organizations::load_row(tx, id).await?.facts_version != row.facts_version
-                {
+                if !tx.has_consistent_view() && organizations::facts_version(tx, id).await? != row.facts_version {
                     continue;
                 }
-                let facts = Arc::new(facts?);
-                tx.facts_cache().put(&row, facts.clone());
-                Snapshot { row: Arc::new(row), facts }
+                let snapshot = Snapshot { row: Arc::new(row), facts: Arc::new(facts?) };
+                tx.facts_cache().put(&snapshot);
+                snapshot
             }
         };
         tx.cache_snapshot_if_read_only(&snapshot);
@@ -160,13 +198,10 @@ pub async fn snapshot(tx: &Tx, id: OrganizationId) -> Result<Snapshot, Error> {
 #[boxed]
 pub(in crate::store) async fn snapshot_for_change(tx: &Tx, id: OrganizationId) -> Result<Snapshot, Error> {
     let row = organizations::lock(tx, id).await?;
-    let facts = match tx.facts_cache().get(&row) {
-        Some(facts) => facts,
-        None => {
-            let facts = Arc::new(reload_for_cache(tx, id).await?);
-            tx.facts_cache().put(&row, facts.clone());
-            facts
-        }
-    };
-    Ok(Snapshot { row: Arc::new(row), facts })
+    if let Some(facts) = tx.facts_cache().get(&row) {
+        return Ok(Snapshot { row: Arc::new(row), facts });
+    }
+    let snapshot = Snapshot { facts: Arc::new(reload_for_cache(tx, &row).await?), row: Arc::new(row) };
+    tx.facts_cache().put(&snapshot);
+    Ok(snapshot)
 }

@@ -73,14 +73,18 @@ impl SessionStore for DatabaseSessionStore {
     }
 
     async fn load(&self, id: &Id) -> Result<Option<Record>> {
-        let Some(found) = self.find(id).await? else { return Ok(None) };
-        let data: HashMap<String, Value> =
+        let found = sessions::load_with_memberships(&self.system, &id.to_string()).await.map_err(to_store_error)?;
+        let Some((found, memberships)) = found else { return Ok(None) };
+        let mut data: HashMap<String, Value> =
             serde_json::from_slice(&found.data).map_err(|error| Error::Decode(error.to_string()))?;
         if let Some(parent) = data.get(Visit::PARENT_KEY).and_then(Value::as_str)
             && !sessions::is_active(&self.system, parent).await.map_err(to_store_error)?
         {
             return Ok(None);
         }
+
+        let memberships = serde_json::to_value(memberships).map_err(|error| Error::Decode(error.to_string()))?;
+        data.insert(Visit::MEMBERSHIPS_KEY.to_owned(), memberships);
         let expiry_date = OffsetDateTime::from_unix_timestamp(found.expires_at.timestamp())
             .map_err(|error| Error::Decode(error.to_string()))?;
         Ok(Some(Record { id: *id, data, expiry_date }))
@@ -113,11 +117,16 @@ impl DatabaseSessionStore {
             key: sessions::key(&record.id.to_string()),
             // Link a pending second-factor session to its login, so that it ends with the login's other sessions.
             login: signed_in.or_else(|| record.data.get(Visit::SECOND_STEP_KEY).and_then(Visit::parse_pending_login)),
-            data: serde_json::to_vec(&record.data).map_err(|error| Error::Encode(error.to_string()))?,
+            data: serde_json::to_vec(&HashMap::<_, _>::from_iter(stored_entries(record)))
+                .map_err(|error| Error::Encode(error.to_string()))?,
             created_at,
             expires_at: (now + idle).min(end),
         })
     }
+}
+
+fn stored_entries(record: &Record) -> impl Iterator<Item = (&String, &Value)> {
+    record.data.iter().filter(|(name, _)| *name != Visit::MEMBERSHIPS_KEY)
 }
 
 /// Returns whether the stored session has all the data in `record`, ignoring the time and browser of its last use.
@@ -130,7 +139,7 @@ fn is_already_stored(stored: &sessions::Record, record: &Record) -> bool {
         }
         value
     };
-    let mut entries = record.data.iter().filter(|(name, _)| *name != Visit::BROWSER_KEY);
+    let mut entries = stored_entries(record).filter(|(name, _)| *name != Visit::BROWSER_KEY);
     entries.all(|(name, value)| stored.get(name).map(without_last_seen) == Some(without_last_seen(value)))
 }
 

@@ -68,6 +68,9 @@ impl Visit {
     /// The session key for the identity provider account that the user logged in with.
     pub const PROVIDER_KEY: &str = "provider";
 
+    /// The session key for the login's memberships. They're loaded with the session, and never stored in it.
+    pub const MEMBERSHIPS_KEY: &str = "memberships";
+
     pub fn new(system: System, session: Session, cookies: Cookies, browser: Browser) -> Self {
         Self { system, session, cookies, browser: Arc::new(browser), cache: Arc::default() }
     }
@@ -111,14 +114,17 @@ impl Visit {
             return Ok(caller);
         }
         let user = self.load_user().await?;
-        let memberships = accounts::login::memberships(&self.system, user.login).await?;
-        let caller = accounts::login::caller_among(&memberships, user.organization)?;
+        let memberships = match self.session.get(Self::MEMBERSHIPS_KEY).await.or_internal()? {
+            Some(loaded) => loaded,
+            None => accounts::login::memberships_with_requirements(&self.system, user.login).await?,
+        };
+        let caller = accounts::login::caller_among(&memberships.all, user.organization)?;
         trail::note(|trail| trail.caller = Some(caller.clone()));
-        if accounts::factors::enforce_requirement(&self.system, &caller, user.login).await? {
+        if accounts::factors::enforce_requirement(&self.system, &caller, user.login, &memberships).await? {
             self.check_second_factor(SignedIn { login: user.login, organization: caller.organization }).await?;
         }
         let caller = Caller { confirmed: self.confirmation().await?, ..caller };
-        self.with_cache(|cache| (cache.caller, cache.memberships) = (Some(caller.clone()), memberships));
+        self.with_cache(|cache| (cache.caller, cache.memberships) = (Some(caller.clone()), memberships.all));
         Ok(caller)
     }
 
@@ -240,6 +246,7 @@ impl Visit {
 
     async fn store_user(&self, user: SessionUser) -> Result<(), Error> {
         self.with_cache(|cache| *cache = VisitCache::default());
+        self.session.remove_value(Self::MEMBERSHIPS_KEY).await.or_internal()?;
         self.session.insert(SessionUser::KEY, user).await.or_internal()
     }
 

@@ -2,7 +2,7 @@
 
 use super::{SignedIn, password};
 use crate::store::identity::{account_links, factors, logins, sessions};
-use crate::store::organization::members;
+use crate::store::organization::memberships;
 use crate::store::outgoing::account_mails::{self, AccountMailKind};
 use crate::{Caller, Error, System, input};
 use governance::ids::{LoginId, OrganizationId};
@@ -10,6 +10,8 @@ use governance::wire::accounts::Membership;
 use governance::{FieldErrors, Refusal};
 use secrecy::SecretString;
 use std::net::IpAddr;
+
+pub use memberships::Memberships;
 
 /// Logs in with an email address and a password, into the user's first organization by name. The response and its
 /// timing are the same whether or not the account exists.
@@ -97,7 +99,13 @@ pub async fn change_password(
 /// Returns the login's active memberships, sorted by organization name.
 #[operation]
 pub async fn memberships(system: &System, login: LoginId) -> Result<Vec<Membership>, Error> {
-    members::memberships(&system.store.read_autocommit().await?, login).await
+    Ok(memberships_with_requirements(system, login).await?.all)
+}
+
+/// Like [`memberships()`], and says which organizations require a second factor.
+#[operation]
+pub async fn memberships_with_requirements(system: &System, login: LoginId) -> Result<Memberships, Error> {
+    memberships::load(&system.store.read_autocommit().await?, login).await
 }
 
 /// Builds the [`Caller`] for a login in `organization`. Falls back to the first organization by name if the login isn't

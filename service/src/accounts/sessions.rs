@@ -2,6 +2,7 @@
 
 use super::browsers::KNOWN_BROWSER_TTL;
 use crate::store::identity::{account_links, known_browsers, sessions};
+use crate::store::organization::memberships::Memberships;
 use crate::{Error, System};
 use governance::ids::LoginId;
 
@@ -20,6 +21,12 @@ pub async fn create(system: &System, record: &Record) -> Result<bool, Error> {
 #[operation]
 pub async fn load(system: &System, id: &str) -> Result<Option<Record>, Error> {
     sessions::find(&system.store.read_autocommit().await?, id, system.now()).await
+}
+
+/// Like [`load`], with the memberships of the session's login, which nearly every call needs next.
+#[operation]
+pub async fn load_with_memberships(system: &System, id: &str) -> Result<Option<(Record, Memberships)>, Error> {
+    sessions::find_with_memberships(&system.store.read_autocommit().await?, id, system.now()).await
 }
 
 /// Whether the session with this storage key is still active.

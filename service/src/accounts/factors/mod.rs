@@ -26,6 +26,7 @@ pub use change::{remove, remove_all, rename, renew_recovery_codes};
 pub use confirm::{FactorResponse, confirm, log_in, request_options, second_step_options, verify_second_step};
 pub use passkey::challenge;
 
+use super::login::{Memberships, memberships_with_requirements};
 use crate::store::Tx;
 use crate::store::audit::events;
 use crate::store::identity::{factors, logins};
@@ -144,25 +145,22 @@ pub async fn any(system: &System, login: LoginId) -> Result<bool, Error> {
 ///
 /// Fails with [`Error::SecondFactorMissing`] if a second factor is required and the login has none.
 #[operation]
-pub async fn enforce_requirement(system: &System, caller: &Caller, login: LoginId) -> Result<bool, Error> {
-    let tx = system.store.read_autocommit().await?;
-    let required = organizations::requires_second_factor(&tx, caller.organization).await?;
-    if required && !factors::has_any(&tx, login).await? { Err(Error::SecondFactorMissing) } else { Ok(required) }
+pub async fn enforce_requirement(
+    system: &System,
+    caller: &Caller,
+    login: LoginId,
+    memberships: &Memberships,
+) -> Result<bool, Error> {
+    let required = memberships.requiring_factor.contains(&caller.organization);
+    if required && !any(system, login).await? { Err(Error::SecondFactorMissing) } else { Ok(required) }
 }
 
 /// Returns the login's memberships in organizations that don't require a second factor, sorted by name.
 #[operation]
 pub async fn memberships_not_requiring_factor(system: &System, login: LoginId) -> Result<Vec<Membership>, Error> {
-    let tx = system.store.read().await?;
-    let mut accessible = members::memberships(&tx, login).await?;
-    let mut requiring = Vec::new();
-    for membership in &accessible {
-        if organizations::requires_second_factor(&tx, membership.organization.id).await? {
-            requiring.push(membership.organization.id);
-        }
-    }
-    accessible.retain(|membership| !requiring.contains(&membership.organization.id));
-    Ok(accessible)
+    let Memberships { mut all, requiring_factor } = memberships_with_requirements(system, login).await?;
+    all.retain(|membership| !requiring_factor.contains(&membership.organization.id));
+    Ok(all)
 }
 
 /// Sorts by organization ID, the order in which every writer locks several organizations.

@@ -2,12 +2,14 @@
 //! log in.
 
 use crate::store::Tx;
+use crate::store::database::prepared::{PreparedQuery, parameter};
 use crate::store::entities::web_sessions;
+use crate::store::organization::memberships::{self, Memberships};
 use crate::{Error, secret};
 use governance::Timestamp;
 use governance::ids::LoginId;
-use sea_orm::sea_query::Expr;
-use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, Set, TryInsertResult};
+use sea_orm::sea_query::{Expr, ExprTrait};
+use sea_orm::{ColumnTrait, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QueryTrait, Set, TryInsertResult};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Record {
@@ -55,6 +57,20 @@ pub async fn insert(tx: &Tx, record: &Record) -> Result<bool, Error> {
 pub async fn find(tx: &Tx, id: &str, now: Timestamp) -> Result<Option<Record>, Error> {
     let query = web_sessions::Entity::find_by_id(key(id)).filter(web_sessions::Column::ExpiresAt.gt(now));
     Ok(query.one(&**tx).await?.and_then(|row| from_row(tx, row)))
+}
+
+/// Like [`find`], with the memberships of the session's login.
+pub async fn find_with_memberships(tx: &Tx, id: &str, now: Timestamp) -> Result<Option<(Record, Memberships)>, Error> {
+    use web_sessions::Column as C;
+    static QUERY: PreparedQuery = PreparedQuery::new(|| {
+        let query = web_sessions::Entity::find().filter(C::Id.into_expr().eq(parameter(1)));
+        let mut query = query.filter(C::ExpiresAt.into_expr().gt(parameter(2))).into_query();
+        memberships::join(&mut query, C::LoginId.into_expr());
+        query
+    });
+    let rows = QUERY.rows(tx, [key(id).into(), now.into()]).await?;
+    let session = rows.first().map(|row| web_sessions::Model::from_query_result(row, "")).transpose()?;
+    Ok(session.and_then(|row| from_row(tx, row)).zip(Some(memberships::from_rows(&rows)?)))
 }
 
 /// Updates a session if it still exists. Never changes its creation time.

@@ -1,17 +1,17 @@
 //! Stores members, with their teams and org roles.
 
 use super::facts::snapshot;
+use super::memberships;
 use crate::Error;
 use crate::store::Tx;
-use crate::store::entities::{member_roles, members, organizations, team_members};
+use crate::store::entities::{member_roles, members, team_members};
 use governance::CodeHost;
 use governance::Timestamp;
 use governance::ids::{LoginId, MemberId, OrgRoleId, OrganizationId, TeamId};
 use governance::organization::people::Member;
-use governance::support::names::sort_key;
-use governance::wire::accounts::{Membership, OrganizationRef};
+use governance::wire::accounts::Membership;
 use sea_orm::sea_query::Expr;
-use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, JoinType, QueryFilter, QuerySelect, Set};
+use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, QuerySelect, Set};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -108,26 +108,7 @@ pub(in crate::store) async fn load_join_times(
 
 /// Returns a login's active memberships, sorted by organization name.
 pub async fn memberships(tx: &Tx, login: LoginId) -> Result<Vec<Membership>, Error> {
-    use organizations::{Column as O, Entity as Organizations};
-    let organization = members::Entity::belongs_to(Organizations).from(members::Column::OrganizationId).to(O::Id);
-    let rows: Vec<(Uuid, String, Uuid, String, String)> = members::Entity::find()
-        .select_only()
-        .columns([members::Column::Id, members::Column::Name, members::Column::OrganizationId])
-        .column(O::Slug)
-        .column_as(O::Name, "organization")
-        .join(JoinType::InnerJoin, organization.into())
-        .filter(members::Column::LoginId.eq(login.0))
-        .filter(members::Column::Active.eq(true))
-        .into_tuple()
-        .all(&**tx)
-        .await?;
-    let membership = |(member, name, id, slug, organization)| {
-        let organization = OrganizationRef { id: OrganizationId(id), slug, name: organization };
-        Membership { organization, member: MemberId(member), name }
-    };
-    let mut memberships: Vec<_> = rows.into_iter().map(membership).collect();
-    memberships.sort_by_cached_key(|entry| (sort_key(&entry.organization.name), entry.organization.id));
-    Ok(memberships)
+    Ok(memberships::load(tx, login).await?.all)
 }
 
 /// Fails with [`Error::Conflict`] if one of the members is already in the team.

@@ -9,6 +9,7 @@ pub mod effects;
 pub mod facts;
 pub mod first_approval;
 pub mod members;
+pub mod memberships;
 pub mod organizations;
 pub(crate) mod resource_access;
 pub mod resources;

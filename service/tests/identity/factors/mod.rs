@@ -316,7 +316,11 @@ async fn new_factor_is_recorded_in_each_organization_and_mailed_once() {
 async fn an_organization_can_require_a_second_factor() {
     let (world, cast) = world_with_cast().await;
     let (system, ana) = (&world.system, world.login_id("ana@example.com").await);
-    assert!(!factors::enforce_requirement(system, &cast.ana, ana).await.unwrap());
+    let enforce = async || {
+        let memberships = service::accounts::login::memberships_with_requirements(system, ana).await.unwrap();
+        factors::enforce_requirement(system, &cast.ana, ana, &memberships).await
+    };
+    assert!(!enforce().await.unwrap());
     let show = directory::organization::show(system, &cast.di).await.unwrap();
     let body = OrganizationBody {
         name: show.name,
@@ -331,9 +335,9 @@ async fn an_organization_can_require_a_second_factor() {
     assert_eq!(told.last().unwrap(), "Di required a second factor of members [organization Acme]");
     let silent = OrganizationBody { require_second_factor: None, ..body };
     assert!(directory::organization::update(system, &cast.di, silent, "").await.unwrap().view.require_second_factor);
-    assert!(matches!(factors::enforce_requirement(system, &cast.ana, ana).await, Err(Error::SecondFactorMissing)));
+    assert!(matches!(enforce().await, Err(Error::SecondFactorMissing)));
     world.add_app(ana).await;
-    assert!(factors::enforce_requirement(system, &cast.ana, ana).await.unwrap());
+    assert!(enforce().await.unwrap());
 }
 
 /// Opens a production request under a policy that requires one approval with step-up confirmation.

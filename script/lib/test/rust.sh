@@ -6,7 +6,7 @@ WORKSPACE=(--workspace --exclude frontend --features app/ssr)
 HTTP_TESTS_ON_POSTGRES=(
   # Stored data, outages, workers, races and strict input.
   released copy upgrades operation stored_secrets outages outbox executors mails webhooks_http live sessions double_submit
-  rest::{idempotency,lists,long_poll,payloads,scim,statements,strictness}
+  rest::{idempotency,lists,long_poll,payloads,scim,statements,strictness,trips}
   # These send statements that no test of `service` does. RUST_LOG=sql=trace shows a server's statements.
   base_path demo pipelines private_requests rest::{audit,break_glass,coverage,protection,targets} forms::{production,project_teams}
 )

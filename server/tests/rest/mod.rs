@@ -40,3 +40,4 @@ mod strictness;
 mod superseding;
 mod targets;
 mod tokens;
+mod trips;

@@ -1,7 +1,8 @@
 //! Reports the result of running a claimed request.
 
-use crate::requests::transition::apply_transition;
+use crate::requests::transition::{commit_with_view, record_outcome};
 use crate::store::outgoing::executions;
+use crate::store::requests::request_with_facts::RequestWithFacts;
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 use governance::support::machine_text::{Truncation, storable};
@@ -22,20 +23,22 @@ pub async fn report(system: &System, caller: &Caller, id: RequestId, body: Resul
         ResultStatus::Succeeded => Ok(detail),
         ResultStatus::Failed => Err(detail),
     };
-    // A claim never changes owner, so it's safe to read this before the write transaction.
-    let execution = executions::find_by_request(&system.store.read_autocommit().await?, id).await?;
-    let executor = execution.filter(|execution| execution.claim.is_some()).map(|execution| execution.executor_label);
-    apply_transition(system, caller, id, |request, facts| {
-        request.check_can_manage(caller.member, facts)?;
-        match executor {
-            _ if request.admission.is_some() && !request.is_access() => {
-                Err(Error::Conflict(t!(cluster_gate.runs_on_cluster).to_owned()))
-            }
-            Some(executor_name) if !facts.roster.has_permission(caller.member, Permission::RequestsManage) => {
-                Err(Refusal::ExecutorInCharge(executor_name).into())
-            }
-            _ => Ok(request.report(facts, caller.actor(), body.claim_id, result, system.now())?),
-        }
-    })
-    .await
+
+    let tx = system.store.write_as(caller).await?;
+    let current = RequestWithFacts::load(&tx, caller.reader(), id, system.now()).await?;
+    let (request, facts) = (&current.loaded.request, &current.facts);
+    request.check_can_manage(caller.member, facts)?;
+    if request.admission.is_some() && !request.is_access() {
+        return Err(Error::Conflict(t!(cluster_gate.runs_on_cluster).to_owned()));
+    }
+    if let Some(execution) = executions::find_if_hinted(&tx, id, &current.loaded.hints).await?
+        && execution.claim.is_some()
+        && !facts.roster.has_permission(caller.member, Permission::RequestsManage)
+    {
+        return Err(Refusal::ExecutorInCharge(execution.executor_label).into());
+    }
+
+    let outcome = request.clone().report(facts, caller.actor(), body.claim_id, result, system.now())?;
+    let done = record_outcome(&tx, system, current, &outcome).await?;
+    commit_with_view(tx, system, caller, done).await
 }

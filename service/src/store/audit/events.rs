@@ -4,6 +4,7 @@
 use super::{self as audit, given_rights};
 use crate::store::database::json;
 use crate::store::entities::{events, organizations};
+use crate::store::organization::organizations::lock;
 use crate::store::organization::teams;
 use crate::store::outgoing::reactions;
 use crate::store::{Tx, TxConnection, policies};
@@ -19,7 +20,7 @@ use governance::reporting::evidence::{self, Evidence};
 use sea_orm::sea_query::{Expr, Query, SubQueryStatement};
 use sea_orm::{
     ActiveModelTrait, ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, IntoActiveModel, Order, QueryFilter,
-    QueryOrder, QuerySelect, QueryTrait, UpdateMany,
+    QueryOrder, QuerySelect, QueryTrait,
 };
 use uuid::Uuid;
 
@@ -208,11 +209,13 @@ pub async fn record_about_member(
     append(tx, organization, &[event]).await.map(drop)
 }
 
-/// Reserves and returns the organization's next request number.
+/// Locks the organization, and returns its next request number. The request's first event stores it.
 pub async fn next_request_number(tx: &Tx, organization: OrganizationId) -> Result<i64, Error> {
-    let counter = organizations::Column::RequestSequence;
-    let updated = tx.query_all(increment_counter(organization, counter, 1).into_query().returning_col(counter)).await?;
-    Ok(updated.first().ok_or(Error::NotFound(t!(errors.organization)))?.try_get_by_index(0)?)
+    let stored = match tx.locked_snapshot(organization) {
+        Some(snapshot) => snapshot.row.request_sequence,
+        None => lock(tx, organization).await?.request_sequence,
+    };
+    Ok(*tx.request_numbers().entry(organization).and_modify(|newest| *newest += 1).or_insert(stored + 1))
 }
 
 /// Advances the event counter to the newest event if the next sequence number is already taken, which would block all
@@ -259,7 +262,14 @@ async fn reserve_sequences(
     at: Option<Timestamp>,
 ) -> Result<(i64, Option<Hash>), Error> {
     let counter = organizations::Column::EventSequence;
-    let mut update = increment_counter(organization, counter, count);
+    let request_number = tx.request_numbers().get(&organization).copied();
+    // The row stays locked until the transaction ends, so numbers have no gaps and follow commit order.
+    let mut update = organizations::Entity::update_many()
+        .col_expr(counter, Expr::col(counter).add(count))
+        .apply_if(request_number, |update, number| {
+            update.col_expr(organizations::Column::RequestSequence, number.into())
+        })
+        .filter(organizations::Column::Id.eq(organization.0));
     if let Some(at) = at {
         let newest = Expr::col(organizations::Column::EventAt);
         let later = Expr::case(newest.clone().gt(at), newest).finally(at);
@@ -276,16 +286,4 @@ async fn reserve_sequences(
     let updated = updated.first().ok_or(Error::NotFound(t!(errors.organization)))?;
     let hash: Option<String> = updated.try_get_by_index(1)?;
     Ok((updated.try_get_by_index(0)?, hash.and_then(|hash| hash.parse().ok())))
-}
-
-/// Builds the update that increments an organization's counter. The row stays locked until the transaction ends, so
-/// numbers have no gaps and follow commit order.
-fn increment_counter(
-    organization: OrganizationId,
-    counter: organizations::Column,
-    by: i64,
-) -> UpdateMany<organizations::Entity> {
-    organizations::Entity::update_many()
-        .col_expr(counter, Expr::col(counter).add(by))
-        .filter(organizations::Column::Id.eq(organization.0))
 }

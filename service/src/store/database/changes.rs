@@ -4,6 +4,7 @@
 //! A notification only says that something changed. Subscribers then read the log from their last position, so a lost,
 //! late or duplicate notification is harmless. They also poll occasionally to make up for lost ones.
 
+use super::outage::retry_if_disconnected;
 use super::postgres::{ACQUIRE_TIMEOUT, PostgresPool, runtime_error, within};
 use crate::Error;
 use crate::store::Store;
@@ -163,7 +164,7 @@ impl Store {
                 let values = [CHANNEL.into(), self.changes.format_message(organization).into()];
                 let statement =
                     Statement::from_sql_and_values(DatabaseBackend::Postgres, "SELECT pg_notify($1, $2)", values);
-                postgres.acquire().await?.execute(statement).await?;
+                retry_if_disconnected(|| async { postgres.acquire().await?.execute(statement.clone()).await }).await?;
             }
         }
     }

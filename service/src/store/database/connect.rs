@@ -279,7 +279,9 @@ impl Store {
         if let Some(writer) = &self.sqlite_writer {
             writer.close_by_ref().await?;
         }
-        if self.is_sqlite() {
+        if let Some(postgres) = &self.postgres {
+            postgres.checked.return_all();
+        } else {
             // Wait until all connections are idle. Only the last one to close removes the write-ahead log, and if two
             // close at the same time, neither counts as the last.
             let pool = self.database.get_sqlite_connection_pool();

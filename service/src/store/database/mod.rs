@@ -4,10 +4,10 @@
 //!
 //! # Before you change the store
 //!
-//! - Read `cache`, `group_commit`, `sqlite_batch`, `prepared` and `connect`, which keep it fast.
-//! - Use `write_later` for a frequent write whose result you don't need.
+//! - Read `cache`, `group_commit`, `sqlite_batch`, `postgres_batch`, `prepared` and `connect`, which keep it fast.
+//! - Use `write_later` for a frequent write whose result you don't need. If its table has a trigger, tell `postgres_batch`.
 //! - `RUST_LOG=sql=trace` logs each statement or batch with its time, but without its values.
-//! - `server/tests/rest/statements.rs` limits the number of statements that a call can run.
+//! - `server/tests/rest/statements.rs` limits the number of statements that a call can run, and `trips.rs` its trips to PostgreSQL.
 //! - Give a column that holds a secret the type `StoredSecret`, so that the store can encrypt it.
 
 pub(crate) mod backup_files;
@@ -25,6 +25,8 @@ pub(super) mod json;
 pub(super) mod opaque;
 pub(super) mod outage;
 pub(super) mod postgres;
+mod postgres_batch;
+mod postgres_checked;
 pub(super) mod prepared;
 pub(crate) mod restores;
 pub(super) mod scrub;

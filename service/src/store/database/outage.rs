@@ -140,7 +140,7 @@ impl Store {
     /// Returns `false` if PostgreSQL accepts only reads, as a standby does.
     pub async fn is_writable(&self) -> Result<bool, Error> {
         let Some(postgres) = &self.postgres else { return Ok(true) };
-        Ok(postgres.acquire().await?.is_writable().await?)
+        Ok(retry_if_disconnected(|| async { postgres.acquire().await?.is_writable().await }).await?)
     }
 
     /// Returns whether the database has free disk space. Runs no query until a disk-full error occurs. After such an

@@ -2,12 +2,13 @@
 //! silent, also while it returns one to the pool, so this module owns each connection from its checkout to its return.
 
 use super::outage::{self, Outage};
+use super::postgres_batch::Batch;
+use super::postgres_checked::{CheckedConnection, CheckedConnections};
 use super::witness::Witness;
 use crate::{Error, LogThrottle};
 use governance::Timestamp;
 use governance::ids::OrganizationId;
 use sea_orm::sea_query::Values;
-use sea_orm::sqlx::pool::PoolConnection;
 use sea_orm::sqlx::postgres::PgPoolOptions;
 use sea_orm::sqlx::{self, AssertSqlSafe, ConnectOptions, Executor, PgConnection, PgPool, Postgres, Row};
 use sea_orm::{DbErr, ExecResult, QueryResult, RuntimeErr, Statement};
@@ -80,6 +81,7 @@ impl TimeLimits {
 #[derive(Clone, Debug)]
 pub struct PostgresPool {
     pub(in crate::store) pool: PgPool,
+    pub(in crate::store) checked: CheckedConnections,
     limits: TimeLimits,
     statement_count: Arc<AtomicU64>,
     pub(in crate::store) witness: Arc<Witness>,
@@ -119,6 +121,7 @@ impl PostgresPool {
             .await?;
         Ok(Self {
             pool,
+            checked: CheckedConnections::default(),
             limits: TimeLimits::ORDINARY,
             statement_count,
             witness,
@@ -136,15 +139,15 @@ impl PostgresPool {
 
     /// Takes a connection, on which each statement commits by itself.
     pub(in crate::store) async fn acquire(&self) -> Result<PostgresConnection, DbErr> {
-        let acquired = self.pool.acquire().await;
+        let acquired = self.checked.take_or(self.pool.acquire()).await;
         let code = acquired.as_ref().err().and_then(|error| error.as_database_error()?.code());
         self.is_login_refused
             .store(code.is_some_and(|code| code.starts_with(outage::LOGIN_REFUSED)), Ordering::Relaxed);
         if let Err(sqlx::Error::PoolTimedOut) = acquired {
             self.log_cause_of_timeout();
         }
-        let mut checkout = Checkout::default();
-        checkout.connection = Some(acquired.map_err(|error| DbErr::Conn(runtime_error(error)))?);
+        let connection = Some(acquired.map_err(|error| DbErr::Conn(runtime_error(error)))?);
+        let checkout = Checkout { connection, ..Checkout::default() };
         self.peak_use.fetch_max(self.pool.size().saturating_sub(self.idle_count()), Ordering::Relaxed);
         Ok(PostgresConnection { checkout: Mutex::new(checkout), pool: self.clone() })
     }
@@ -226,7 +229,9 @@ impl PostgresPool {
 }
 
 async fn is_writable(connection: &mut PgConnection) -> Result<bool, sqlx::Error> {
-    Ok(connection.fetch_one("SHOW transaction_read_only").await?.try_get::<&str, _>(0)? == "off")
+    const SQL: &str = "SHOW transaction_read_only";
+    tracing::trace!(target: "sql", "{SQL}");
+    Ok(connection.fetch_one(SQL).await?.try_get::<&str, _>(0)? == "off")
 }
 
 /// Fails like a broken connection if `work` takes longer than `limit`.
@@ -252,56 +257,101 @@ pub struct PostgresConnection {
 /// Closes its connection when it's dropped.
 #[derive(Debug, Default)]
 struct Checkout {
-    /// `None` once the connection has fallen silent.
-    connection: Option<PoolConnection<Postgres>>,
+    connection: Option<CheckedConnection>,
     is_in_transaction: bool,
+    /// The statements that have failed or were cancelled. After one, the pool must check the connection again.
+    unanswered: usize,
+    batch: Batch,
     writer_permits: Vec<OwnedSemaphorePermit>,
     /// An audit event that the transaction has written.
     event: Option<(Uuid, Timestamp)>,
 }
 
 impl Checkout {
-    fn connection(&mut self) -> Result<&mut PgConnection, DbErr> {
+    /// Makes one trip to the database, within the time limit. Closes the connection after an I/O error, which includes
+    /// silence.
+    async fn trip<T>(
+        &mut self,
+        pool: &PostgresPool,
+        send: impl for<'a> FnOnce(&'a mut PgConnection) -> Answer<'a, T>,
+    ) -> Result<T, DbErr> {
         let closed = || DbErr::Query(runtime_error(io::Error::from(io::ErrorKind::NotConnected).into()));
-        self.connection.as_deref_mut().ok_or_else(closed)
-    }
-
-    /// Closes the connection after an I/O error, which includes silence.
-    fn check<T>(&mut self, result: Result<T, sqlx::Error>) -> Result<T, DbErr> {
+        let checked = self.connection.as_mut().ok_or_else(closed)?;
+        self.unanswered += 1;
+        let result = within(pool.limits.silence(), send(checked.connection.as_deref_mut().ok_or_else(closed)?)).await;
         if let Err(sqlx::Error::Io(_)) = result {
-            self.close();
+            self.connection = None;
         }
-        result.map_err(|error| DbErr::Query(runtime_error(error)))
+
+        let result = result.map_err(|error| DbErr::Query(runtime_error(error)));
+        match &result {
+            Ok(_) => self.unanswered -= 1,
+            // The others lead to the same server.
+            Err(error) if Outage::from_db_error(error) == Some(Outage::Unreachable) => pool.checked.return_all(),
+            Err(_) => {}
+        }
+        result
     }
 
-    fn close(&mut self) {
-        drop(self.connection.take().map(PoolConnection::detach));
+    async fn run<T>(
+        &mut self,
+        pool: &PostgresPool,
+        statement: Statement,
+        send: impl for<'a> FnOnce(Query, &'a mut PgConnection) -> Answer<'a, T>,
+    ) -> Result<T, DbErr> {
+        let (sql, started) = (Arc::<str>::from(statement.sql), Instant::now());
+        let query =
+            sqlx::query_with(AssertSqlSafe(sql.clone()), SqlxValues(statement.values.unwrap_or(Values(Vec::new()))));
+        let result = self.trip(pool, |connection| send(query, connection)).await;
+        pool.statement_count.fetch_add(1, Ordering::Relaxed);
+        tracing::trace!(target: "sql", took = ?started.elapsed(), "{sql}");
+        result
     }
 
-    async fn release(mut self) {
-        let Some(connection) = &mut self.connection else { return };
-        if self.is_in_transaction && connection.execute("ROLLBACK").await.is_err() {
-            return;
+    async fn run_unprepared(&mut self, pool: &PostgresPool, sql: &str) -> Result<ExecResult, DbErr> {
+        let started = Instant::now();
+        let result = self.trip(pool, |connection| connection.execute(AssertSqlSafe(sql.to_owned()))).await;
+        tracing::trace!(target: "sql", took = ?started.elapsed(), "{sql}");
+        Ok(result?.into())
+    }
+
+    /// Sends the held writes.
+    async fn flush(&mut self, pool: &PostgresPool) -> Result<(), DbErr> {
+        if let Some(statement) = self.batch.take()? {
+            self.run(pool, statement, |query, connection| connection.execute(query)).await?;
+            self.batch.confirm();
+        }
+        Ok(())
+    }
+
+    /// Keeps the connection for the next caller, if it can be used as it is.
+    fn offer(&mut self, pool: &PostgresPool) {
+        if !self.is_in_transaction && self.unanswered == 0 {
+            self.connection = self.connection.take().and_then(|connection| pool.checked.keep(connection));
+        }
+    }
+
+    async fn release(mut self, pool: PostgresPool) {
+        let limit = pool.limits.silence().min(TimeLimits::ORDINARY.silence());
+        if self.is_in_transaction {
+            let Ok(Ok(_)) = timeout(limit, self.run_unprepared(&pool, "ROLLBACK")).await else { return };
+            self.is_in_transaction = false;
+            self.offer(&pool);
         }
         self.writer_permits.clear();
-        if let Some(mut connection) = self.connection.take() {
-            connection.return_to_pool().await;
+        if let Some(connection) = self.connection {
+            connection.return_to_pool(limit).await;
         }
-    }
-}
-
-impl Drop for Checkout {
-    fn drop(&mut self) {
-        self.close();
     }
 }
 
 impl Drop for PostgresConnection {
     fn drop(&mut self) {
-        if let Ok(runtime) = Handle::try_current() {
-            let _entered = runtime.enter();
-            let limit = self.pool.limits.silence().min(TimeLimits::ORDINARY.silence());
-            runtime.spawn(timeout(limit, std::mem::take(self.checkout.get_mut()).release()));
+        let Ok(runtime) = Handle::try_current() else { return };
+        let mut checkout = std::mem::take(self.checkout.get_mut());
+        checkout.offer(&self.pool);
+        if checkout.connection.is_some() {
+            runtime.spawn(checkout.release(self.pool.clone()));
         }
     }
 }
@@ -309,20 +359,27 @@ impl Drop for PostgresConnection {
 type Query = sqlx::query::Query<'static, Postgres, SqlxValues>;
 
 impl PostgresConnection {
-    /// Runs `statement` through `send`, within the time limit.
+    /// Runs `statement` through `send`, after the held writes if it can depend on them.
     async fn run<T>(
         &self,
         statement: Statement,
         send: impl for<'a> FnOnce(Query, &'a mut PgConnection) -> Answer<'a, T>,
     ) -> Result<T, DbErr> {
-        let (sql, started) = (Arc::<str>::from(statement.sql), Instant::now());
-        let query =
-            sqlx::query_with(AssertSqlSafe(sql.clone()), SqlxValues(statement.values.unwrap_or(Values(Vec::new()))));
         let mut checkout = self.checkout.lock().await;
-        let result = within(self.pool.limits.silence(), send(query, checkout.connection()?)).await;
-        self.pool.statement_count.fetch_add(1, Ordering::Relaxed);
-        tracing::trace!(target: "sql", took = ?started.elapsed(), "{sql}");
-        checkout.check(result)
+        if checkout.batch.blocks(&statement.sql) {
+            checkout.flush(&self.pool).await?;
+        }
+        checkout.run(&self.pool, statement, send).await
+    }
+
+    /// Holds back a write, until a statement can depend on it.
+    pub(in crate::store) async fn hold(&self, statement: Statement) -> Result<(), DbErr> {
+        let mut checkout = self.checkout.lock().await;
+        if checkout.batch.blocks_write(&statement.sql) {
+            checkout.flush(&self.pool).await?;
+        }
+        checkout.batch.push(statement);
+        Ok(())
     }
 
     pub(in crate::store) async fn execute(&self, statement: Statement) -> Result<ExecResult, DbErr> {
@@ -340,15 +397,12 @@ impl PostgresConnection {
 
     pub(in crate::store) async fn execute_unprepared(&self, sql: &str) -> Result<ExecResult, DbErr> {
         let mut checkout = self.checkout.lock().await;
-        let result =
-            within(self.pool.limits.silence(), checkout.connection()?.execute(AssertSqlSafe(sql.to_owned()))).await;
-        Ok(checkout.check(result)?.into())
+        checkout.flush(&self.pool).await?;
+        checkout.run_unprepared(&self.pool, sql).await
     }
 
     pub(in crate::store) async fn is_writable(&mut self) -> Result<bool, DbErr> {
-        let checkout = self.checkout.get_mut();
-        let result = within(self.pool.limits.silence(), is_writable(checkout.connection()?)).await;
-        checkout.check(result)
+        self.checkout.get_mut().trip(&self.pool, |connection| Box::pin(is_writable(connection))).await
     }
 
     pub(in crate::store) async fn note_event(&self, event: (Uuid, Timestamp)) {

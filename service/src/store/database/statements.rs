@@ -26,8 +26,8 @@ impl TxConnection {
         matches!(self, Self::Sqlite(_) | Self::Postgres(_))
     }
 
-    /// Runs a write whose result isn't needed. On SQLite, it goes with the next statement or the commit, which then
-    /// reports its error.
+    /// Runs a write whose result isn't needed. It's sent with others, at the latest by the commit. The statement that
+    /// sends it reports its error.
     pub(in crate::store) async fn write_later(&self, query: impl QueryTrait + Send) -> Result<(), DbErr> {
         let statement = query.build(self.get_database_backend());
         self.write_statement_later(statement).await
@@ -36,7 +36,8 @@ impl TxConnection {
     pub(in crate::store) async fn write_statement_later(&self, statement: Statement) -> Result<(), DbErr> {
         match self {
             Self::Sqlite(transaction) => transaction.hold(statement).await,
-            _ => self.execute_raw(statement).await.map(drop),
+            Self::Postgres(connection) => connection.hold(statement).await,
+            Self::SqlitePool(_) | Self::PostgresPool(_) => Err(no_transaction_error()),
         }
     }
 

@@ -43,6 +43,8 @@ struct TxState {
     snapshots: Mutex<BTreeMap<Uuid, Snapshot>>,
     /// The caller's organization at the time when [`Store::write_as`] locked it.
     locked_snapshot: OnceLock<Snapshot>,
+    /// The number of the newest request that this transaction has opened, in each organization.
+    request_numbers: Mutex<BTreeMap<OrganizationId, i64>>,
     is_read_only: bool,
     /// The read transaction that all parts of a web page share, if this write happens while rendering that page. The
     /// commit drops that transaction, so that the page sees the write.
@@ -76,6 +78,7 @@ impl Tx {
             caches: store.caches.clone(),
             snapshots: Mutex::default(),
             locked_snapshot: OnceLock::new(),
+            request_numbers: Mutex::default(),
             is_read_only: reads,
             // A page owns its read transaction, so a reference back to the page would be a cycle.
             page: store.page_transaction.clone().filter(|_| !reads),
@@ -145,6 +148,10 @@ impl Tx {
     /// Returns the organization as it was when [`Store::write_as`] locked it.
     pub(in crate::store) fn locked_snapshot(&self, organization: OrganizationId) -> Option<&Snapshot> {
         self.0.locked_snapshot.get().filter(|snapshot| snapshot.row.id == organization.0)
+    }
+
+    pub(in crate::store) fn request_numbers(&self) -> MutexGuard<'_, BTreeMap<OrganizationId, i64>> {
+        self.0.request_numbers.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Drops the cached snapshots. Call it before changing the data that they hold.

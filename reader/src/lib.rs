@@ -8,6 +8,7 @@
 //! | [`compare()`], [`patch`] | diffs two texts side by side, or parses an existing diff |
 //! | [`changed_ranges`] | finds the changed words within a line |
 //! | [`read_changes`] | reads a payload by its structure, as a list of changes |
+//! | [`Reading`] | keeps those changes with the secrets, for a comparison and a page |
 //! | [`compare_with_base`] | compares a release with the last deployment |
 //! | [`redacted_text`], [`redacted_diff`] | a payload as plain text without its secrets, for a terminal |
 //! | [`find_secrets`] | finds secrets, which stay masked until someone reveals them |
@@ -30,12 +31,12 @@ mod word_diff;
 
 pub use changes::{
     ChangeAction, FieldChange, FieldValue, HELM_COMMENT, LineKind, ObjectChange, PageSummary, PayloadChanges,
-    PayloadLine, PlanSign, SECRET_MASK, SYNC_COMMENT, Section, can_hold_data, command_for_chat, find_secrets,
+    PayloadLine, PlanSign, Reading, SECRET_MASK, SYNC_COMMENT, Section, can_hold_data, command_for_chat, find_secrets,
     find_secrets_as, has_secrets, hide_command_secrets, is_empty_payload, is_empty_plan, is_secret_name, read_changes,
-    read_changes_since_base, secrets_in_line, without_version,
+    secrets_in_line, without_version,
 };
 pub use compare::{DiffLine, Row, Rows, TextComparison, compare};
-pub use comparison::{compare_with_base, describe_base};
+pub use comparison::{Deployed, compare_with_base};
 pub use language::Language;
 pub use pretty_json::{normalize_json_pair, pretty_print_json};
 pub use redacted::{redacted_diff, redacted_text};

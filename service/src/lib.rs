@@ -70,6 +70,7 @@ pub mod memory;
 pub mod notifications;
 pub mod outbox;
 pub mod page;
+pub mod payload_cache;
 pub mod policies;
 mod rate;
 pub mod replay;

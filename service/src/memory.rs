@@ -11,7 +11,7 @@
 //! |---|---|---|
 //! | work on large inputs | 256 MiB, with 96 reserved for reviews | the unpacked size, if it's over 4 MiB |
 //! | bodies over 1 MiB | 64 MiB, and 32 for reviews | twice their size, or once for a review |
-//! | the program and its caches | see `docs/operation/performance.md` | 300 MB more if the largest caches are full |
+//! | the program and its caches | see `docs/operation/performance.md` | 400 MB more if the largest caches are full |
 //! | hashing passwords | up to 76 MiB | 4 at once |
 //!
 //! The large inputs are payloads, their pages, SCIM calls, reviews and Helm releases. A payload counts 16 times its

@@ -4,9 +4,11 @@ use crate::accounts::attempts::{Attempts, LoginLimits};
 use crate::accounts::password::Hashing;
 use crate::accounts::providers::Provider;
 use crate::actions::schema::SchemaChecker;
+use crate::audit::checked_logs::CheckedLogs;
 use crate::clock::Clock;
 use crate::credentials::Issuer;
 use crate::memory::{self, Budget};
+use crate::payload_cache::PayloadCache;
 use crate::policies::AnalysisRunner;
 use crate::rate::KeyedRateLimiter;
 use crate::requests::LongPollWatcher;
@@ -27,6 +29,7 @@ use uuid::Uuid;
 #[derive(Clone, Debug)]
 pub struct System {
     pub store: Store,
+    pub payload_cache: PayloadCache,
     clock: Arc<dyn Clock>,
     base_url: Arc<str>,
     hashing: Hashing,
@@ -40,6 +43,7 @@ pub struct System {
     live_reads: Arc<Semaphore>,
     /// Limits the audit reports that are built at once, because each can take a core and much memory.
     pub(crate) reports: Arc<Semaphore>,
+    pub(crate) checked_logs: CheckedLogs,
     memory: Budget,
     audit_key: AuditKey,
     issuer: Option<Arc<Issuer>>,
@@ -67,6 +71,7 @@ impl System {
     pub fn new(store: Store, clock: Arc<dyn Clock>, base_url: &str) -> Self {
         Self {
             store,
+            payload_cache: PayloadCache::default(),
             base_url: base_url.trim_end_matches('/').into(),
             hashing: Hashing::default(),
             login_attempts: Arc::new(Attempts::new(clock.clone(), LoginLimits::default())),
@@ -76,6 +81,7 @@ impl System {
             watcher: LongPollWatcher::default(),
             live_reads: Arc::new(Semaphore::new(1)),
             reports: Arc::new(Semaphore::new(2)),
+            checked_logs: CheckedLogs::default(),
             memory: Budget::new(memory::DEFAULT_MEBIBYTES),
             audit_key: AuditKey::InDatabase,
             issuer: None,

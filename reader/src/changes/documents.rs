@@ -1,6 +1,7 @@
 //! Reads Kubernetes manifests, other YAML or JSON, and lines of `NAME=value`.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 use super::dangers::ObjectKind;
 use super::fields::{Certainty, Subject, compare_fields, pair_in_order, pair_unequal};
@@ -48,6 +49,7 @@ pub(super) fn read(text: &str, before: Option<&str>, goal: Goal, changes: &mut P
         if let Some((line, reason)) = old.as_ref().and_then(|old| old.error) {
             changes.add_note(t!(reader.before_unreadable, line, reason));
         }
+        changes.secrets_in_before = before.zip(old.as_ref()).and_then(|(before, old)| secrets_of_document(before, old));
         let is_manifest = |document: &Node<'_>| objects_in(document).any(|object| identity(object, false).is_some());
         let has_manifest = old.iter().chain([&new]).flat_map(|documents| &documents.complete).any(is_manifest);
         changes.format = if has_manifest { PayloadFormat::Kubernetes } else { PayloadFormat::Values };
@@ -62,6 +64,22 @@ pub(super) fn read(text: &str, before: Option<&str>, goal: Goal, changes: &mut P
         secrets::find_in_templates(text, &mut changes.secrets);
     }
     new.complete.iter().chain(&new.broken).for_each(|document| secrets::collect(document, text, &mut changes.secrets));
+}
+
+/// Returns the secrets of a parsed and marked text, unless it's broken or a plan, which need a further search.
+fn secrets_of_document(text: &str, documents: &Documents<'_>) -> Option<Vec<Range<usize>>> {
+    let is_plan = matches!(&documents.complete[..], [document] if plan::is_json_plan(document));
+    if is_plan || documents.error.is_some() {
+        return None;
+    }
+    let mut found = Vec::new();
+    documents
+        .complete
+        .iter()
+        .chain(&documents.broken)
+        .for_each(|document| secrets::collect(document, text, &mut found));
+    secrets::find_inline(text, 0, &mut found);
+    Some(found)
 }
 
 fn find_unread_report(text: &str, documents: &Documents<'_>) -> Option<String> {

@@ -42,6 +42,8 @@ pub(super) struct Rule {
     parent: Option<String>,
     /// After [`normalize_key`], unless it's in quotes. Empty for the object itself.
     key: String,
+    /// The [`letters`] that a key must have to match.
+    letters: u32,
     /// Whether the rule is for all values below the key.
     pub is_for_children: bool,
     pub when: Vec<When>,
@@ -211,6 +213,11 @@ fn matches_pattern(pattern: &str, text: &str) -> bool {
     }
 }
 
+/// Returns a bit for each lowercase letter in the text.
+fn letters(text: &str) -> u32 {
+    text.bytes().filter(u8::is_ascii_lowercase).fold(0, |bits, letter| bits | 1 << (letter - b'a'))
+}
+
 /// Removes case, dashes and underscores, so that `hostPath` equals `host_path`.
 pub(super) fn normalize_key(key: &str) -> String {
     key.chars().filter(|character| !"-_".contains(*character)).map(|character| character.to_ascii_lowercase()).collect()
@@ -223,7 +230,10 @@ pub(super) fn of_object(object: &str) -> impl Iterator<Item = Effect> {
 
 /// Returns the rules for a key of an object.
 pub(super) fn at_key<'k>(object: &'k str, key: Key<'k>) -> impl Iterator<Item = &'static Rule> + 'k {
-    let rules = TABLE.by_key.get(key.normalized).into_iter().flatten().chain(&TABLE.patterns);
+    // Most patterns have a letter that the key lacks, which is quick to see.
+    let missing = !letters(key.normalized);
+    let patterns = TABLE.patterns.iter().filter(move |rule| rule.letters & missing == 0);
+    let rules = TABLE.by_key.get(key.normalized).into_iter().flatten().chain(patterns);
     rules.filter(move |rule| rule.is_at(key) && rule.is_for(object))
 }
 
@@ -291,7 +301,16 @@ fn parse_line(line: &'static str) -> Option<Vec<Rule>> {
             None => (None, field),
         };
         let key = if key.starts_with('"') { key.to_owned() } else { normalize_key(key) };
-        Rule { effect, objects: objects.split(',').collect(), parent, key, is_for_children, when: when.clone() }
+        let letters = letters(&key);
+        Rule {
+            effect,
+            objects: objects.split(',').collect(),
+            parent,
+            key,
+            letters,
+            is_for_children,
+            when: when.clone(),
+        }
     };
     Some(fields.split(',').map(rule).collect())
 }

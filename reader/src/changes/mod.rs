@@ -9,6 +9,7 @@
 //! | add the values that only the request's page can show | [`page`] |
 //! | find the workloads that identify a release's base | [`outline`] |
 //! | find the images that name a release's version | [`images`] |
+//! | keep the result, with the secrets of both texts | [`reading`] |
 //! | tell new dangers from those that the last deployment had, too | [`states`] |
 //!
 //! Time and memory are linear in the size of the payload. Whatever isn't understood, or has an unknown effect, becomes a
@@ -31,6 +32,7 @@ mod other_tools;
 mod outline;
 mod page;
 mod plan;
+mod reading;
 mod recreation;
 mod secrets;
 mod sql;
@@ -55,6 +57,7 @@ pub use hooks::{HELM_COMMENT, without_version};
 pub use label::LineKind;
 pub use model::{ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadChanges, PayloadLine, PlanSign, Section};
 pub use page::PageSummary;
+pub use reading::Reading;
 pub use recreation::{SYNC_COMMENT, can_hold_data};
 pub use secrets::{SECRET_MASK, is_secret_name, secrets_in_line};
 pub(crate) use states::compare_states;
@@ -64,12 +67,6 @@ const MAX_EDITED_BYTES: usize = 512 * 1024;
 /// Reads a payload. Line numbers refer to the text that the request's page shows, in which JSON is formatted.
 pub fn read_changes(payload: &Payload) -> PayloadChanges {
     with_texts(payload, |text, before, syntax| read_text(text, before, syntax, Goal::Changes))
-}
-
-/// Like [`read_changes`], for a payload whose `before` is the last deployment's. A hook Job with a new name counts as
-/// changed here, and not as removed and added.
-pub fn read_changes_since_base(payload: &Payload) -> PayloadChanges {
-    with_texts(payload, |text, before, syntax| read_text(text, before, syntax, Goal::Comparison))
 }
 
 /// Whether a payload is the text of a Terraform or OpenTofu plan that was read in full, and says that nothing changes.
@@ -104,31 +101,40 @@ pub fn find_secrets(text: &str, language: Language) -> Vec<Range<usize>> {
 /// The same for a text of a payload with this media type, which is read as [`read_changes`] reads it.
 pub fn find_secrets_as(text: &str, media_type: &str, language: Language) -> Vec<Range<usize>> {
     let plain = strip_colours(text);
-    let is_sql = Syntax::new(&media_type.to_ascii_lowercase(), language) == Syntax::Sql;
-    let syntax = if is_sql { Syntax::Sql } else { Syntax::Detect(language) };
-    let mut found = read_text(&plain, None, syntax, Goal::Secrets).secrets;
-    found.sort_unstable_by_key(|range| (range.start, range.end));
-    found.dedup_by(|next, last| {
-        let overlaps = next.start < last.end;
-        if overlaps {
-            last.end = last.end.max(next.end);
-        }
-        overlaps
-    });
+    let mut found =
+        merge_ranges(read_text(&plain, None, Syntax::for_secrets(media_type, language), Goal::Secrets).secrets);
     if plain.len() < text.len() {
         restore_colour_offsets(text, &mut found);
     }
     found
 }
 
+/// Sorts ranges, and joins those that overlap.
+fn merge_ranges(mut ranges: Vec<Range<usize>>) -> Vec<Range<usize>> {
+    ranges.sort_unstable_by_key(|range| (range.start, range.end));
+    ranges.dedup_by(|next, last| {
+        let overlaps = next.start < last.end;
+        if overlaps {
+            last.end = last.end.max(next.end);
+        }
+        overlaps
+    });
+    ranges
+}
+
 /// Whether a request's page hides something in the payload or in its current version.
 pub fn has_secrets(payload: &Payload) -> bool {
     let (media_type, (text, before)) = (payload.media_type(), payload.texts());
-    let has_any = |text: &str| {
-        let languages = [Language::from_media_type(media_type), Language::Patch];
-        languages.into_iter().any(|language| !find_secrets_as(text, media_type, language).is_empty())
-    };
+    let has_any =
+        |text: &str| has_secrets_with(text, media_type, |language| find_secrets_as(text, media_type, language));
     has_any(&text) || before.is_some_and(|before| has_any(&before))
+}
+
+/// `find` gives the text's secrets in a language. The page can also show a text as a patch.
+fn has_secrets_with(text: &str, media_type: &str, find: impl FnOnce(Language) -> Vec<Range<usize>>) -> bool {
+    let as_patch = Syntax::for_secrets(media_type, Language::Patch);
+    !find(Language::from_media_type(media_type)).is_empty()
+        || !read_text(&strip_colours(text), None, as_patch, Goal::SecretsOutsideDocuments).secrets.is_empty()
 }
 
 /// Converts sorted ranges in the text without colour codes to ranges in `text`.
@@ -153,9 +159,11 @@ enum Goal {
     /// The changes since the last deployment.
     Comparison,
     Secrets,
+    /// The secrets of a text that was already searched as JSON or YAML, if it's that.
+    SecretsOutsideDocuments,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Syntax {
     Sql,
     /// A script isn't read, even if it looks like another format.
@@ -169,6 +177,14 @@ impl Syntax {
             _ if media_type.contains("sql") => Self::Sql,
             Language::Text if media_type.contains("script") || media_type.ends_with("sh") => Self::Script,
             language => Self::Detect(language),
+        }
+    }
+
+    /// Secrets are also searched in scripts.
+    fn for_secrets(media_type: &str, language: Language) -> Self {
+        match Self::new(&media_type.to_ascii_lowercase(), language) {
+            Self::Script => Self::Detect(language),
+            syntax => syntax,
         }
     }
 }
@@ -198,6 +214,9 @@ fn read_text(text: &str, before: Option<&str>, syntax: Syntax, goal: Goal) -> Pa
             } else if sql::looks_like_sql(text) {
                 changes = sql::read(text, before);
             } else if documents::looks_like_document(text) {
+                if goal == Goal::SecretsOutsideDocuments {
+                    return changes;
+                }
                 documents::read(text, before, goal, &mut changes);
             } else if !documents::read_variables(text, before, &mut changes) {
                 changes.add_note(t!(reader.unknown_format).to_owned());

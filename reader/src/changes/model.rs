@@ -36,6 +36,8 @@ pub struct PayloadChanges {
     pub unlisted: usize,
     /// The byte ranges of secrets in the payload, unsorted.
     pub(super) secrets: Vec<Range<usize>>,
+    /// The same for `before`, if it was read as it would be by itself.
+    pub(super) secrets_in_before: Option<Vec<Range<usize>>>,
     pub(super) has_before: bool,
     /// Whether the payload and `before` share an object or a top-level key.
     pub(super) has_common_part: bool,

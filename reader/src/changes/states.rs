@@ -7,7 +7,7 @@ use super::harmless::is_image_key;
 use super::model::{ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadChanges};
 use super::summary::{Style, Summarized};
 use super::version::{DIGEST_DIGITS, Version};
-use super::{Goal, read_text, with_texts};
+use super::{Goal, Reading, read_text, with_texts};
 use governance::payloads::change_summary::{ChangeSummary, ImageChange, SummaryLine, VersionChange};
 use governance::payloads::danger::{Danger, Dangers};
 use governance::payloads::payload::Payload;
@@ -19,12 +19,15 @@ pub(crate) struct StateChanges {
     pub image: Option<ImageChange>,
     pub version: Option<VersionChange>,
     pub change_count: usize,
+    pub reading: Reading,
 }
 
 /// Reads a payload whose `before` is an earlier payload. Returns `None` unless they share an object or a top-level key.
-pub(crate) fn compare_states(payload: &Payload) -> Option<StateChanges> {
+/// `alone` is the reading of the payload without its `before`, if there is one already.
+pub(crate) fn compare_states(payload: &Payload, alone: Option<&Reading>) -> Option<StateChanges> {
     with_texts(payload, |text, before, syntax| {
-        let changes = read_text(text, before, syntax, Goal::Comparison);
+        let reading = Reading::from_texts(text, before, syntax, Goal::Comparison);
+        let changes = &reading.changes;
         if !changes.has_common_part {
             return None;
         }
@@ -35,12 +38,18 @@ pub(crate) fn compare_states(payload: &Payload) -> Option<StateChanges> {
         if change_count == 0 && summary.notes.is_empty() && !has_equal_texts {
             summary.headline = t!(reader.only_layout).to_owned();
         }
+
+        let whole = match alone.filter(|alone| alone.is_of_only(text, syntax)) {
+            Some(alone) => alone.changes.clone(),
+            None => read_text(text, None, syntax, Goal::Changes),
+        };
         Some(StateChanges {
             summary,
-            unchanged_dangers: unchanged_dangers(read_text(text, None, syntax, Goal::Changes), &changes),
-            image: only_image_change(&changes, version.as_ref()),
+            unchanged_dangers: unchanged_dangers(whole, changes),
+            image: only_image_change(changes, version.as_ref()),
             version: version.map(|version| version.0),
             change_count,
+            reading,
         })
     })
 }

@@ -25,8 +25,14 @@ fn release(image: &str) -> String {
 fn compare_as(media_type: &str, basis: ApprovalBasis, earlier: &str, text: &str) -> Option<Comparison> {
     let request = Request::open(request_input(), &facts(), noon()).unwrap().request;
     let earlier = payload(media_type, None, earlier);
-    let base = reader::describe_base(&request, Some(basis), &earlier, noon());
-    reader::compare_with_base(payload(media_type, None, text), base, earlier)
+    let base = || reader::Deployed { request: &request, basis: Some(basis), payload: earlier.clone() };
+    let payload = payload(media_type, None, text);
+    let compare = |alone| Some(reader::compare_with_base(payload.clone(), alone, base(), noon())?.0);
+    let alone = reader::Reading::new(&payload);
+    let comparison = compare(Some(&alone));
+    assert_eq!(comparison, compare(None), "an earlier reading changes nothing");
+    assert!(comparison.iter().all(|comparison| comparison.base.has_secrets == reader::has_secrets(&earlier)));
+    comparison
 }
 
 fn compare(earlier: &str, text: &str) -> Comparison {

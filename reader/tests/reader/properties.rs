@@ -227,3 +227,25 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn kept_reading_has_the_secrets_that_a_new_search_finds() {
+    let broken = "kind: Secret\ndata:\n  token: {{ .Values.token }}x\n  other: c2VjcmV0MTIz\n  - [".to_owned();
+    let texts = Vec::from_iter(SAMPLES.iter().map(|path| fixture(path)).chain([broken, "replicas: 2\n".to_owned()]));
+    let mut with_secrets = 0;
+    for media_type in [YAML, JSON, SQL, DIFF, TEXT, "text/x-sh"] {
+        for (before, text) in texts.iter().zip(texts.iter().cycle().skip(1)).chain(texts.iter().zip(&texts)) {
+            let reading = reader::Reading::since_base(&payload(media_type, Some(before), text));
+            for side in [before, text] {
+                let [own, as_patch] = [Language::from_media_type(media_type), Language::Patch].map(|language| {
+                    let found = reader::find_secrets_as(side, media_type, language);
+                    assert_eq!(reading.find_secrets(side, media_type, language), found, "{media_type}: {side}");
+                    !found.is_empty()
+                });
+                assert_eq!(reading.has_secrets(side, media_type), own || as_patch, "{media_type}: {side}");
+                with_secrets += usize::from(own);
+            }
+        }
+    }
+    assert!(with_secrets > 50, "{with_secrets}");
+}

@@ -53,8 +53,8 @@ stringData:
 fn compare(earlier: &str, text: &str) -> Comparison {
     let request = Request::open(request_input(), &facts(), noon()).unwrap().request;
     let earlier = payload(YAML, None, earlier);
-    let base = reader::describe_base(&request, None, &earlier, noon());
-    reader::compare_with_base(payload(YAML, None, text), base, earlier).unwrap()
+    let base = reader::Deployed { request: &request, basis: None, payload: earlier };
+    reader::compare_with_base(payload(YAML, None, text), None, base, noon()).unwrap().0
 }
 
 fn headline(from: &str, to: &str) -> String {

@@ -8,7 +8,7 @@ use super::transition::apply_system_transition;
 use crate::store::database::cache::quorums;
 use crate::store::organization::facts;
 use crate::store::{Tx, requests};
-use crate::{Error, System, break_glass, delegations, notifications};
+use crate::{Error, System, break_glass, delegations, notifications, payload_cache};
 use governance::ids::{OrganizationId, RequestId};
 use governance::{Facts, Request, StateName, Timestamp};
 
@@ -27,6 +27,7 @@ const QUORUM_BATCH_SIZE: usize = 200;
 /// - returns approved requests to pending if their quorum is no longer met
 /// - sends due reminders, and updates break-glass sessions, delegations and notifications
 /// - compares open releases with their new bases
+/// - drops what this process keeps of removed payloads
 #[operation]
 pub async fn run(system: &System) -> Result<usize, Error> {
     let (due, outdated) = {
@@ -56,6 +57,7 @@ pub async fn run(system: &System) -> Result<usize, Error> {
     delegations::upkeep::run(system).await?;
     notifications::upkeep::run(system).await?;
     comparison::run(system).await?;
+    payload_cache::drop_removed(system).await?;
     Ok(changed)
 }
 

@@ -26,7 +26,7 @@ pub(crate) mod syntax;
 mod view;
 
 pub use options::{PayloadLayout, ViewerOptions};
-pub use render_cache::render_cached;
+pub use render_cache::RenderCache;
 pub use rendered::RenderedPayload;
 pub use resubmission::{RenderedResubmissionDiff, ResubmissionCard};
 pub use view::{

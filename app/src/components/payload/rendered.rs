@@ -8,8 +8,8 @@ use governance::Payload;
 use governance::payloads::change_summary::{ChangeSummary, PayloadFormat};
 use governance::support::terminal::{TerminalStyle, strip_colours};
 use reader::{
-    Language, PageSummary, PayloadChanges, PlanSign, Rows, compare, find_secrets_as, normalize_json_pair, patch,
-    pretty_print_json, read_changes, read_changes_since_base, secrets_in_line,
+    Language, PageSummary, PayloadChanges, PlanSign, Reading, Rows, compare, find_secrets_as, normalize_json_pair,
+    patch, pretty_print_json, secrets_in_line,
 };
 
 use super::entries::{DiffEntry, diff_entries, row_headings};
@@ -150,6 +150,12 @@ const DIFF_LAYOUTS: [(&str, PayloadLayout); 2] =
 impl RenderedPayload {
     /// Renders the part that `options` selects. Can take a few hundred milliseconds for a large payload.
     pub fn new(payload: &Payload, options: ViewerOptions) -> Self {
+        let reading = if options.base.is_some() { Reading::since_base(payload) } else { Reading::new(payload) };
+        Self::from_reading(payload, &reading, options)
+    }
+
+    /// Like [`Self::new`], for a payload that was already read.
+    pub(super) fn from_reading(payload: &Payload, reading: &Reading, options: ViewerOptions) -> Self {
         let (text, before) = payload.texts();
         let (text, before) = (&*text, before.as_deref());
         let language = Language::from_media_type(payload.media_type());
@@ -180,8 +186,8 @@ impl RenderedPayload {
         if views.len() == 1 {
             views.clear();
         }
-        let changes = if options.base.is_some() { read_changes_since_base(payload) } else { read_changes(payload) };
-        let find_secrets = |text: &str, language| find_secrets_as(text, payload.media_type(), language);
+        let changes = &reading.changes;
+        let find_secrets = |text: &str, language| reading.find_secrets(text, payload.media_type(), language);
         let dangerous = changes.objects.iter().filter(|object| !object.all_dangers().is_empty());
         let empty = Self {
             summary: Some(changes.summary()),
@@ -195,12 +201,11 @@ impl RenderedPayload {
         // The reader's line numbers don't fit JSON that is formatted in another way.
         let is_reformatted = empty.options.view == PayloadLayout::AsSubmitted
             || empty.options.view == PayloadLayout::Whole && language == Language::Json;
-        let read = changes;
         let unread = PayloadChanges::default();
-        let changes = if is_reformatted { &unread } else { &read };
+        let changes = if is_reformatted { &unread } else { changes };
         let rendered = match (empty.options.view, before, patch) {
             (PayloadLayout::Changes | PayloadLayout::Split, Some(before), _) => {
-                empty.with_diff(before, text, language, changes)
+                empty.with_diff(before, text, language, changes, find_secrets)
             }
             (PayloadLayout::Changes | PayloadLayout::Split, None, Some(rows)) => {
                 empty.with_rows(&Rows::Patch(rows), [Vec::new(), find_secrets(&plain, Language::Patch)], changes)
@@ -214,7 +219,7 @@ impl RenderedPayload {
                 empty.with_lines(text, language, &find_secrets(text, read_as), changes)
             }
         };
-        Self { page_summary: Some(read.into_page_summary(payload)), ..rendered }
+        Self { page_summary: Some(reading.changes.clone().into_page_summary(payload)), ..rendered }
     }
 
     /// Whether the request's page starts with the text unfolded. It stays folded if the summary has every change, or if
@@ -252,7 +257,8 @@ impl RenderedPayload {
             has_before: true,
             ..Self::empty(media_type, options)
         };
-        empty.with_diff(old, new, Language::from_media_type(media_type), &PayloadChanges::default())
+        let find_secrets = |text: &str, language| find_secrets_as(text, media_type, language);
+        empty.with_diff(old, new, Language::from_media_type(media_type), &PayloadChanges::default(), find_secrets)
     }
 
     fn empty(media_type: &str, options: ViewerOptions) -> Self {
@@ -276,9 +282,14 @@ impl RenderedPayload {
     }
 
     /// Diffs two texts. JSON is normalized first, so that key order doesn't count as a change.
-    fn with_diff(self, before: &str, after: &str, language: Language, changes: &PayloadChanges) -> Self {
-        let media_type = self.media_type.clone();
-        let find_secrets = |text: &str, language| find_secrets_as(text, &media_type, language);
+    fn with_diff(
+        self,
+        before: &str,
+        after: &str,
+        language: Language,
+        changes: &PayloadChanges,
+        find_secrets: impl Fn(&str, Language) -> Vec<Range<usize>>,
+    ) -> Self {
         let laid_out = normalize_json_pair(before, after, language);
         let (old, new) = laid_out.as_ref().map_or((before, after), |(old, new)| (old, new));
         if old == new {

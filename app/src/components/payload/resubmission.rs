@@ -8,7 +8,7 @@ use service::requests::{RequestDetail, ResubmittedRequest};
 use words::view;
 
 use super::options::ViewerOptions;
-use super::render_cache::render_cached;
+use super::render_cache::RenderCache;
 use super::rendered::RenderedPayload;
 use super::view::PayloadViewer;
 use crate::actions;
@@ -29,9 +29,9 @@ pub struct RenderedResubmissionDiff {
 }
 
 impl RenderedResubmissionDiff {
-    /// Compares a request with its earlier request, if it has one. Takes a few hundred milliseconds for a `large`
+    /// Compares a request with its earlier request, if it has one. Takes a few hundred milliseconds for a large
     /// payload.
-    pub fn from_detail(detail: &RequestDetail, options: ViewerOptions, large: bool) -> Option<Self> {
+    pub fn from_detail(detail: &RequestDetail, options: ViewerOptions, cache: &RenderCache) -> Option<Self> {
         let ResubmittedRequest { request, action, target, reason, payload, bound, since } = detail.earlier.as_ref()?;
         let (now, mut facts) = (&detail.request, Vec::new());
         if since.action {
@@ -52,7 +52,7 @@ impl RenderedResubmissionDiff {
             // Skip the diff if the digest changed only because of the command line or files, which have their own card.
             payload: (since.payload && !is_only_bound_changed).then(|| {
                 let between = |options| RenderedPayload::from_diff(payload.as_ref(), detail.payload.as_ref(), options);
-                render_cached(large, options, between)
+                cache.get_or_render(Some(request.id), options, between)
             }),
         })
     }

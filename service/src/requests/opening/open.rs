@@ -94,6 +94,11 @@ pub async fn open(
     let early = comparison::compare_new(system, caller, &submission, reading, origin, &mut memory).await?;
     let call = OpenCall { system, caller, submission: &submission, reading, job, early: early.as_ref(), key };
     let result = retry_on_conflict(key, || Box::pin(validate_and_open(call))).await;
+    if let Ok(OpenedRequest { request, created: true }) = &result
+        && memory.is_large()
+    {
+        call.cache_reading(request.view.id);
+    }
     if matches!(result, Err(Error::Refused(_) | Error::Invalid(_))) {
         call.attempt().record_refusal(system).await?;
         refused_plan::record(system, caller, &submission, reading, job).await?;
@@ -134,6 +139,15 @@ impl<'a> OpenCall<'a> {
     pub fn attempt(self) -> Attempt<'a> {
         let triggered_by = self.submission.body.triggered_by.as_deref();
         Attempt { caller: self.caller, key: self.key, job: self.job, triggered_by }
+    }
+
+    /// Caches the reading that the new request's page will need.
+    fn cache_reading(self, id: RequestId) {
+        if let Some((base, both)) = self.early.and_then(|early| early.reading.clone()) {
+            self.system.payload_cache.reading(id, Some(base), || both);
+        } else if let Some(reading) = self.reading {
+            self.system.payload_cache.reading(id, None, || reading.whole.clone());
+        }
     }
 }
 

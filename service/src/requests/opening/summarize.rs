@@ -6,7 +6,8 @@ use governance::payloads::change_summary::{ChangeSummary, ReleaseImages, Release
 use governance::payloads::danger::Dangers;
 use governance::payloads::payload::ExactJson;
 use governance::wire::requests::PayloadBody;
-use reader::read_changes;
+use reader::Reading;
+use std::sync::Arc;
 
 /// Up to this size, reading a payload inline is about as fast as waking another thread.
 const MAX_INLINE_BYTES: usize = 2 * 1024;
@@ -21,6 +22,8 @@ pub(crate) struct PayloadReading {
     pub ruled_out: Dangers,
     pub outline: ReleaseOutline,
     pub images: ReleaseImages,
+    /// All that was found, for the comparison and the page.
+    pub whole: Arc<Reading>,
 }
 
 /// Returns the reading, and the memory for further work on the payload. The reading is `None` if the payload is missing
@@ -38,12 +41,14 @@ pub(crate) async fn summarize(
     let memory = system.memory().reserve_payload(size).await?;
     let body = body.clone();
     let read = move || {
-        let changes = read_changes(&body.check().ok()?);
+        let whole = Arc::new(Reading::new(&body.check().ok()?));
+        let changes = &whole.changes;
         Some(PayloadReading {
             summary: changes.summary(),
             ruled_out: changes.ruled_out(),
             outline: changes.outline().clone(),
             images: changes.images().clone(),
+            whole,
         })
     };
     Ok((if size <= MAX_INLINE_BYTES { read() } else { memory.run(read).await? }, memory))

@@ -22,8 +22,9 @@ use governance::payloads::comparison::{BaseDoubt, ChosenBase, Comparison, Recipi
 use governance::payloads::payload::Payload;
 use governance::request::{RELEASE_ACTIONS, Request};
 use governance::{Action, Facts, Permission, Timestamp};
-use reader::has_secrets;
+use reader::{Deployed, Reading};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// Few, because deadlines wait for the same worker.
 const BATCH_SIZE: u64 = 10;
@@ -36,6 +37,8 @@ pub(in crate::requests) struct EarlyComparison {
     compared: Option<Compared>,
     /// The base of a deployment's commits, and what its job has proved.
     commits: Option<(RequestId, CommitHistory)>,
+    /// The base, with the reading of the payload beside it.
+    pub reading: Option<(RequestId, Arc<Reading>)>,
 }
 
 /// Compares the payload of a new request, if it's a release that describes a state. Invalid input is left to the
@@ -53,7 +56,7 @@ pub(in crate::requests) async fn compare_new(
     let action = RELEASE_ACTIONS.iter().find(|action| action.key() == body.action);
     let reading = reading.filter(|reading| reading.summary.format.describes_state());
     let (Some(action), Some(payload), Some(reading)) = (action, &body.payload, reading) else { return Ok(None) };
-    let tx = system.store.read().await?;
+    let tx = system.store.read_autocommit().await?;
     tx.authorize(caller, Permission::RequestsOpen).await?;
     let resources = facts::resources(&tx, caller.organization).await?;
     let Some(environment) = body.target.resolve(&resources).ok().and_then(|target| target.environment) else {
@@ -66,7 +69,7 @@ pub(in crate::requests) async fn compare_new(
     // A payload with its own `before` needs a base only for the commits.
     let head = commits::job_commit(*action, origin);
     let has_before = payload.before.is_some();
-    let mut early = EarlyComparison { newest, compared: None, commits: None };
+    let mut early = EarlyComparison { newest, compared: None, commits: None, reading: None };
     if has_before && head.is_none() {
         return Ok(Some(early));
     }
@@ -85,9 +88,10 @@ pub(in crate::requests) async fn compare_new(
     reserve(system, vec![base.id], summarize::size(payload), memory).await?;
     let Ok(payload) = payload.clone().check() else { return Ok(None) };
     let outline = reading.outline.clone();
-    let release = Release { action: *action, payload, outline, origin: origin.cloned() };
+    let release =
+        Release { action: *action, payload, alone: Some(reading.whole.clone()), outline, origin: origin.cloned() };
     match compare(system, caller.organization, release, base, memory).await {
-        Ok(compared) => Ok(Some(EarlyComparison { compared, ..early })),
+        Ok((compared, reading)) => Ok(Some(EarlyComparison { compared, reading: Some(base.id).zip(reading), ..early })),
         // A comparison only informs, so the request is opened anyway. The worker tries again.
         Err(error) => {
             error.log(&format!("failed to compare a request with {}", base.id));
@@ -153,7 +157,7 @@ async fn as_rollback(
         let base_origin = base.hints.origin()?;
         *comparison = comparison.clone().with_commits(rollback.counts_as(), origin.as_ref(), base_origin.as_ref());
     }
-    Ok(EarlyComparison { newest: early.newest, compared, commits: None })
+    Ok(EarlyComparison { newest: early.newest, compared, commits: None, reading: None })
 }
 
 /// Brings a request's comparison up to date before it's shown, if the worker hasn't yet.
@@ -263,59 +267,71 @@ async fn compare_stored(system: &System, due: DueComparison) -> Result<Recompare
     }
     drop(tx);
 
-    let release = Release { action: loaded.counts_as(), payload, outline, origin };
-    let compared = match base {
+    let release = Release { action: loaded.counts_as(), payload, alone: None, outline, origin };
+    let (compared, reading) = match base {
         Ok(base) => compare(system, due.organization, release, base, memory).await?,
-        Err(doubt) => Some(Err(doubt)),
+        Err(doubt) => (Some(Err(doubt)), None),
     };
+    if let Some(reading) = reading.filter(|_| memory.is_large()) {
+        let cache = system.payload_cache.clone();
+        memory.run(move || cache.reading(due.request, base_id, || reading)).await?;
+    }
     Ok(Recompared { loaded, base: base_id, compared })
 }
 
 struct Release {
     action: Action,
     payload: Payload,
+    /// The payload's reading, if it was just read.
+    alone: Option<Arc<Reading>>,
     outline: ReleaseOutline,
     origin: Option<Origin>,
 }
 
-/// Returns `None` if the base's payload is gone.
+/// Returns no result if the base's payload is gone. With a comparison comes the reading of both payloads.
 async fn compare(
     system: &System,
     organization: OrganizationId,
     release: Release,
     base: ChosenBase,
     memory: &Reservation,
-) -> Result<Option<Compared>, Error> {
-    let tx = system.store.read().await?;
+) -> Result<(Option<Compared>, Option<Arc<Reading>>), Error> {
+    let Release { action, payload, alone, outline: own_outline, origin: own_origin } = release;
+    // A deployed request no longer changes, so these reads need no transaction.
+    let tx = system.store.read_autocommit().await?;
     let reader = Reader::system(organization);
     let now = system.now();
     let LoadedRequest { request, hints, .. } = requests::read_loaded(&tx, reader, base.id, now).await?;
     let origin = hints.origin()?;
     let stored_outline = hints.outline()?;
     let leg = stored_outline.as_ref().and_then(|outline| outline.leg.clone());
-    let outline = stored_outline.unwrap_or(release.outline);
+    let outline = stored_outline.unwrap_or(own_outline);
     if !store::siblings(&tx, &request, &outline, origin.as_ref()).await?.is_empty() {
-        return Ok(Some(Err(BaseDoubt::SeveralPayloads)));
+        return Ok((Some(Err(BaseDoubt::SeveralPayloads)), None));
     }
-    let Some(base_payload) = requests::payload(&tx, base.id).await? else { return Ok(None) };
+    let Some(base_payload) = requests::payload(&tx, base.id).await? else { return Ok((None, None)) };
     let history = request_history::load(&tx, organization, &[base.id]).await?.remove(&base.id);
     let same_as = match base.same_as {
         Some(id) => Some(requests::read(&tx, reader, id, now).await?.number),
         None => None,
     };
     drop(tx);
+
     let work = move || {
-        let same_as = same_as.map(|number| (number, has_secrets(&release.payload)));
-        let base = reader::describe_base(&request, history.and_then(|history| history.basis), &base_payload, now);
-        let mut comparison =
-            reader::compare_with_base(release.payload, base, base_payload).ok_or(BaseDoubt::OtherFormat)?;
+        let own_text = same_as.map(|_| (payload.text(), payload.media_type().to_owned()));
+        let base =
+            Deployed { request: &request, basis: history.and_then(|history| history.basis), payload: base_payload };
+        let Some((mut comparison, reading)) = reader::compare_with_base(payload, alone.as_deref(), base, now) else {
+            return (Some(Err(BaseDoubt::OtherFormat)), None);
+        };
         comparison.leg = leg;
-        if let Some((number, has_secrets)) = same_as {
-            comparison = comparison.with_same_as(number, has_secrets);
+        if let Some((number, (text, media_type))) = same_as.zip(own_text) {
+            comparison = comparison.with_same_as(number, reading.has_secrets(&text, &media_type));
         }
-        Ok(comparison.with_commits(release.action, release.origin.as_ref(), origin.as_ref()))
+        let comparison = comparison.with_commits(action, own_origin.as_ref(), origin.as_ref());
+        (Some(Ok(comparison)), Some(Arc::new(reading)))
     };
-    memory.run(work).await.map(Some)
+    memory.run(work).await
 }
 
 /// Leaves out the comparisons whose base the recipient couldn't see. Needs no query unless access is restricted.

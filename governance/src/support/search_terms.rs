@@ -33,8 +33,12 @@ impl SearchTerms {
     }
 
     pub fn matches(&self, text: &str) -> bool {
-        let key = names::search_key(text);
-        self.0.iter().all(|word| contains_word(&key, word))
+        self.matches_key(&names::search_key(text))
+    }
+
+    /// Like [`Self::matches`], for a text that is a search key already.
+    pub fn matches_key(&self, key: &str) -> bool {
+        self.0.iter().all(|word| contains_word(key, word))
     }
 
     /// Whether each word occurs in at least one of `texts`. Most ASCII texts aren't copied, so thousands of calls are cheap.

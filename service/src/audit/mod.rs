@@ -1,6 +1,7 @@
 //! Lists, exports and verifies the audit log.
 
 mod baseline;
+pub(crate) mod checked_logs;
 pub mod export;
 pub(crate) mod filter;
 mod key;
@@ -11,6 +12,7 @@ pub mod upkeep;
 mod verification;
 
 pub use baseline::record_baselines;
+pub use checked_logs::WholeVerification;
 pub use filter::AuditFilter;
 pub use key::{SigningKeyUnavailable, installation_key, public_key, read_key, signing_key, try_signing_key};
 pub use report::{AuditReport, report, view_report};

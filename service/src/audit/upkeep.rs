@@ -24,5 +24,6 @@ pub async fn run(system: &System) -> Result<(), Error> {
             tracing::error!(%organization, error, "failed to verify an audit log");
         }
     }
+    super::checked_logs::drop_outdated(system).await?;
     super::record_baselines(system).await
 }

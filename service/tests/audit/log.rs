@@ -449,3 +449,23 @@ async fn an_event_names_the_narrowest_resource() {
     assert_eq!(at(EventKind::ClusterCreated), Some((Scope::Cluster, cast.eu_1.0)));
     assert_eq!(at(EventKind::TeamCreated), None);
 }
+
+#[tokio::test]
+async fn repeated_search_finds_names_as_they_are_now() {
+    let (world, cast) = world_with_cast().await;
+    crate::support::open_deployment(&world, &cast.el).await;
+    let count = async |text: &str| {
+        let filter = AuditFilter { text: Some(text.into()), ..AuditFilter::default() };
+        fetch_page(&world, &cast.di, &filter, PageRequest::first()).await.0.len()
+    };
+    assert_eq!(
+        [count("El #1").await, count("Eleanor #1").await, count("harbour #1").await].map(|found| found > 0),
+        [true, false, false]
+    );
+
+    // No event names them in this way, so only their current names can match.
+    world.execute_sql("UPDATE members SET name = 'Eleanor' WHERE name = 'El'").await;
+    assert!(count("Eleanor #1").await > 0);
+    world.execute_sql("UPDATE environments SET name = 'harbour' WHERE name = 'production'").await;
+    assert!(count("harbour #1").await > 0);
+}

@@ -3,7 +3,7 @@
 use governance::reporting::report::{Report, ReportFormat, Section, Selection};
 use leptos::prelude::*;
 use leptos_meta::Title;
-use service::audit;
+use service::audit::{self, WholeVerification};
 use words::view;
 
 use super::overview::{MAX_ROWS, more_rows, render_overview};
@@ -98,7 +98,7 @@ impl ReportQuery {
 #[component]
 pub fn ReportPage() -> impl IntoView {
     let load = async {
-        // Only the frame is live. Another report would read the whole log again, and add an event.
+        // Only the frame is live. Another report would add an event.
         if page::is_live_refresh() {
             return Ok(None);
         }
@@ -111,21 +111,28 @@ pub fn ReportPage() -> impl IntoView {
         let mut selection = Selection::default();
         [selection.from, selection.until] = query.days.instants(moment.zone);
         [selection.project, selection.environment, selection.cluster] = query.targets.clone();
-        let report = audit::view_report(&system, &caller, selection).await?.report.in_zone(moment.zone);
+        let viewed = audit::view_report(&system, &caller, selection).await?;
+        let (report, earlier) = (viewed.report.in_zone(moment.zone), viewed.verified_earlier);
         let history = audit::target_history(&system, &caller).await?;
         let selected = query.target_values().into_iter();
         let choices = FilterChoices::load(&system, &caller).await?.with_deleted(&history, selected, moment);
-        Ok::<_, AppError>(Some((query, report, choices, moment)))
+        Ok::<_, AppError>(Some((query, report, earlier, choices, moment)))
     };
     page::load_in_frame(load, |data| {
         view! {
             <Title text=t!(audit.report_title) />
-            {data.map(|(query, report, choices, moment)| render(&query, &report, &choices, moment))}
+            {data.map(|(query, report, earlier, choices, moment)| render(&query, &report, earlier, &choices, moment))}
         }
     })
 }
 
-fn render(query: &ReportQuery, report: &Report, choices: &FilterChoices, moment: Moment) -> AnyView {
+fn render(
+    query: &ReportQuery,
+    report: &Report,
+    earlier: Option<WholeVerification>,
+    choices: &FilterChoices,
+    moment: Moment,
+) -> AnyView {
     let failure = report.failure().map(|why| {
         view! { <Notice tone=Tone::Danger title=reveal_hidden(&why).0>{t!(audit.report_failed)}</Notice> }
     });
@@ -148,10 +155,21 @@ fn render(query: &ReportQuery, report: &Report, choices: &FilterChoices, moment:
             {overview}
             {report.access_section().map(render_section)}
             {report.weaker_section().map(render_section)}
+            {report.is_log_intact().then(|| verification_times(earlier, moment))}
             {limits_and_scope(report, query.command(moment))}
         </div>
     }
     .into_any()
+}
+
+fn verification_times(earlier: Option<WholeVerification>, moment: Moment) -> AnyView {
+    let sentence = match earlier {
+        None => t!(audit.report_verified_now).into_any(),
+        Some(WholeVerification { through, at }) => {
+            view! { {rich!(audit.report_verified_earlier, through, when = moment.full_date(at))} }.into_any()
+        }
+    };
+    view! { <p id="verified-when" class="text-sm text-muted">{sentence}</p> }.into_any()
 }
 
 fn export_menu(query: &ReportQuery, moment: Moment) -> AnyView {
@@ -186,7 +204,7 @@ fn limits_and_scope(report: &Report, command: String) -> AnyView {
     .into_any()
 }
 
-/// Renders a form that waits for its button, because each report reads the whole log.
+/// Renders a form that waits for its button, because each report adds an event.
 fn filter_form(query: &ReportQuery, choices: &FilterChoices, moment: Moment) -> AnyView {
     let values = query.target_values();
     let selects = choices.targets(values).into_iter().enumerate().map(|(index, choices)| {

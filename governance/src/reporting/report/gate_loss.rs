@@ -8,7 +8,7 @@ use crate::organization::resources::{ClusterGateMode, ClusterGateSettings};
 use crate::reporting::evidence::GateChange;
 use std::collections::{BTreeMap, BTreeSet};
 
-#[derive(Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 pub(super) struct GateLoss {
     pub cluster: ClusterId,
     before: ClusterGateSettings,

@@ -20,7 +20,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) type PolicyVersion = (TemplateId, u32);
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct History {
     /// The time of the baseline, before which the log holds no evidence.
     pub since: Option<Timestamp>,
@@ -56,7 +56,7 @@ pub(super) struct History {
     has_enforced: bool,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Session {
     pub holder: Option<MemberId>,
     pub actions: BTreeSet<Action>,

@@ -5,6 +5,7 @@
 //! approvals, and `protection` finds the periods of weaker protection. `exceptions` picks what stands out, `entries`
 //! orders that for people, and `details`, `verdict`, `overview` and `document` put the result into words.
 
+mod checked_log;
 mod details;
 mod document;
 mod entries;
@@ -33,6 +34,7 @@ mod selection;
 mod setup;
 mod verdict;
 
+pub use checked_log::CheckedLog;
 pub use document::Section;
 pub use formats::{ReportFormat, escape_formula};
 pub use lines::{Line, Standing};
@@ -42,7 +44,7 @@ pub use rows::{CheckResult, ReportRow};
 pub use selection::Selection;
 pub use verdict::ReportStatus;
 
-use crate::audit::{ExportStream, Fault, Header, SealedEntry, UnreadableExport};
+use crate::audit::{Checkpoint, ExportStream, Fault, Header, SealedEntry, UnreadableExport, VerificationSummary};
 use crate::event::EventDetail;
 use crate::ids::{BreakGlassSessionId, RequestId};
 use crate::organization::action::Actions;
@@ -66,9 +68,11 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct ReportStream {
     export: ExportStream,
     log: LogState,
+    /// The last event that `log` had before the export, and the number of erased ones up to it.
+    earlier: Option<(Checkpoint, u64)>,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 struct LogState {
     selection: Selection,
     history: History,
@@ -110,7 +114,7 @@ pub struct Report {
 
 impl ReportStream {
     pub fn new(export: ExportStream, selection: Selection) -> Self {
-        Self { export, log: LogState { selection, ..LogState::default() } }
+        Self { export, log: LogState { selection, ..LogState::default() }, earlier: None }
     }
 
     pub fn push(&mut self, bytes: &[u8]) -> Result<(), UnreadableExport> {
@@ -127,10 +131,28 @@ impl ReportStream {
         self.log.events
     }
 
-    pub fn finish(mut self) -> Result<Report, UnreadableExport> {
-        let (header, verified) = self.export.finish_with(&mut |entry| self.log.read(entry))?;
+    pub fn finish(self) -> Result<Report, UnreadableExport> {
+        let (header, verified, log) = self.verify_end()?;
+        Ok(Report::new(header, verified, log))
+    }
+
+    /// The summary also counts the earlier events, if the export's chain starts at the last of them.
+    fn verify_end(mut self) -> Result<(Header, Result<VerificationSummary, Fault>, LogState), UnreadableExport> {
+        let (header, mut verified) = self.export.finish_with(&mut |entry| self.log.read(entry))?;
+        if let (Ok(summary), Some((last, erased))) = (&mut verified, self.earlier)
+            && (header.first, header.previous) == (last.sequence + 1, last.hash)
+        {
+            summary.shown += last.sequence;
+            summary.erased += erased;
+        }
+        Ok((header, verified, self.log))
+    }
+}
+
+impl Report {
+    fn new(header: Header, verified: Result<VerificationSummary, Fault>, log: LogState) -> Self {
         let LogState { selection, history, requests, policy_names, mut protection, mut recorded, events, malformed } =
-            self.log;
+            log;
         protection.mark_renamed(&policy_names.possibly_renamed);
         let problem = match &verified {
             Err(fault) => Some(t!(report.broken, fault = fault.description)),
@@ -165,7 +187,7 @@ impl ReportStream {
 
         let weakening = BTreeSet::from_iter(weaker.iter().filter_map(|period| period.request));
         let positions = requests.iter().enumerate().map(|(position, request)| (request.id, position));
-        let mut report = Report {
+        let mut report = Self {
             sessions,
             weakening_requests: positions.filter(|(id, _)| weakening.contains(id)).collect(),
             left_out,
@@ -186,7 +208,7 @@ impl ReportStream {
         };
         report.findings = report.find_exceptions(&selected, unjustified);
         report.entries = report.arrange_entries();
-        Ok(report)
+        report
     }
 }
 
@@ -271,9 +293,13 @@ impl Report {
         self
     }
 
+    pub const fn is_log_intact(&self) -> bool {
+        self.problem.is_none()
+    }
+
     /// Whether the export is whole and intact, and no check failed. Requests that aren't checkable don't fail.
     pub fn is_ok(&self) -> bool {
-        self.problem.is_none() && self.count(CheckResult::Failed) == 0
+        self.is_log_intact() && self.count(CheckResult::Failed) == 0
     }
 
     pub fn count(&self, result: CheckResult) -> usize {

@@ -46,7 +46,7 @@ use crate::reporting::evidence::{Evidence, GateChange, StateChange};
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem::discriminant;
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct NamespaceTargets {
     targets: BTreeMap<(Option<ClusterId>, Option<EnvironmentId>), ProtectedTarget>,
     /// The policies that a target has only if an erased label matches.
@@ -65,7 +65,7 @@ pub(super) struct NamespaceTargets {
 pub(super) type SafeguardEnds = BTreeMap<Safeguard, Timestamp>;
 
 /// The safeguards that a namespace lacks since it left a target.
-#[derive(Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 pub(super) struct Move {
     /// The lost safeguards, including those that are back for now.
     lost: SafeguardEnds,

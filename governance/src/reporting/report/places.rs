@@ -18,13 +18,13 @@ const LOCATING_KINDS: [K; 6] = [
     K::BindingRemoved,
 ];
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Places {
     environments: BTreeMap<EnvironmentId, Target>,
     attributes: BTreeMap<Place, Attributes>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Attributes {
     pub environment_name: Option<String>,
     pub counts_as: Option<String>,

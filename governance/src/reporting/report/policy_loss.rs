@@ -26,7 +26,7 @@ use std::collections::BTreeMap;
 pub(super) const MAX_COMPARISON_STEPS: usize = 200_000;
 
 /// A version of a policy that a place no longer has.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct LostPolicy {
     version: PolicyVersion,
     pub place: Place,
@@ -46,7 +46,7 @@ impl LostPolicy {
 }
 
 /// Compares each pair of versions once, with the members of that moment.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Replacements(BTreeMap<(PolicyVersion, PolicyVersion, Reach), bool>);
 
 impl Replacements {

@@ -9,7 +9,7 @@ use crate::reporting::evidence::{StateChange, parse_definition};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct PolicyNames {
     /// The unarchived policies.
     ids: BTreeMap<String, TemplateId>,

@@ -51,7 +51,7 @@ use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Protection {
     periods: Vec<TrackedPeriod>,
     /// The policies that an older process has saved, and whether each was enforced or lifted at one of those saves.
@@ -66,7 +66,7 @@ pub(super) struct Protection {
     schedules: BTreeMap<ScheduleId, ScheduleChange>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct TrackedPeriod {
     period: WeakerPeriod,
     actor: Option<MemberId>,
@@ -84,7 +84,7 @@ struct TrackedPeriod {
 }
 
 /// The protection that must come back to end a period.
-#[derive(Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 enum Loss {
     Binding(TemplateId, Place),
     Rules(TemplateId, Box<Template>),

@@ -17,7 +17,7 @@ use crate::reporting::evidence::{ApprovalBasis, ApprovedRequest, Approver, Evide
 use std::collections::BTreeSet;
 
 /// The log's account of a request that is pending or approved.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct OpenRequest {
     pub requesters: Requesters,
     pub token: Option<TokenId>,
@@ -30,7 +30,7 @@ pub(super) struct OpenRequest {
 }
 
 /// An approving review that wasn't withdrawn.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct GivenApproval {
     pub approval: Approval,
     pub at: Timestamp,

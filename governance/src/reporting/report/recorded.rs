@@ -11,7 +11,7 @@ use crate::support::sessions::StatedPeriod;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct RecordedSession {
     pub id: BreakGlassSessionId,
     pub event: u64,

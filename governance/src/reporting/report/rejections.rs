@@ -18,7 +18,7 @@ pub(super) struct Rejection {
     source: ReleaseSource,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Release {
     number: u64,
     requester: MemberId,
@@ -26,7 +26,7 @@ struct Release {
     source: ReleaseSource,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Rejections {
     /// The verified releases that haven't ended.
     unfinished: HashMap<RequestId, Release>,

@@ -23,7 +23,7 @@ pub(super) enum Removal {
 /// A token that gets its secret up to this long after another was revoked still replaces that one.
 const TOKEN_REPLACEMENT_DELAY: TimeDelta = TimeDelta::days(1);
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Removals {
     /// The time of each removal, by the number of its event.
     times: BTreeMap<(Removal, u64), Timestamp>,
@@ -31,7 +31,7 @@ pub(super) struct Removals {
     secrets: BTreeMap<u64, TokenSecret>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct TokenSecret {
     token: TokenId,
     account: MemberId,

@@ -28,7 +28,7 @@ const MAX_PROBLEMS_PER_REQUEST: usize = 10;
 /// One request can apply a whole file of policies.
 const MAX_CHANGES_PER_REQUEST: usize = 3;
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Requests {
     all: Vec<TrackedRequest>,
     positions: HashMap<RequestId, usize>,
@@ -39,7 +39,7 @@ pub(super) struct Requests {
 }
 
 /// A request, in little memory: it shares the values that repeat.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct TrackedRequest {
     pub id: RequestId,
     pub number: u64,
@@ -75,11 +75,12 @@ pub(super) struct TrackedRequest {
     pub allows_cluster_changes: bool,
     /// Whether its run failed. Access that someone stopped didn't.
     pub has_failed: bool,
-    has_problem_in_period: bool,
+    /// The times of the events with a problem, within the period for which the log is read.
+    problem_times: Vec<Timestamp>,
     open: Option<Box<OpenRequest>>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Interner<T>(BTreeSet<Arc<T>>);
 
 impl<T> Default for Interner<T> {
@@ -174,7 +175,7 @@ impl Requests {
         }
         request.advance(entry, detail);
         request.note_change(entry, detail);
-        request.has_problem_in_period |= !problems.is_empty() && selection.contains(entry.at);
+        request.problem_times.extend((!problems.is_empty() && selection.contains(entry.at)).then_some(entry.at));
         // A long log then needs memory only for the texts of the period.
         if request.ran_at.is_some() && !request.is_in_period(selection) {
             request.details = RequestDetails::default();
@@ -208,6 +209,12 @@ impl Requests {
         Some(self.all[*self.positions.get(&entry.request?)?].subject.clone())
     }
 
+    pub fn approximate_bytes(&self) -> usize {
+        /// For its position, its rejections and its short texts.
+        const FURTHER_BYTES: usize = 300;
+        self.all.iter().map(|request| size_of::<TrackedRequest>() + request.details.reason.len() + FURTHER_BYTES).sum()
+    }
+
     /// Returns the requests of the period, and the subjects of all requests.
     pub fn finish(mut self, selection: &Selection, history: &History) -> (Vec<TrackedRequest>, Subjects) {
         self.all.retain(|request| request.is_in_period(selection));
@@ -228,7 +235,7 @@ fn allows_cluster_changes(entry: &SealedEntry, evidence: &Evidence) -> bool {
 
 impl TrackedRequest {
     fn is_in_period(&self, selection: &Selection) -> bool {
-        self.has_problem_in_period || self.ran_at.or(self.approved_at).is_some_and(|at| selection.contains(at))
+        self.ran_at.or(self.approved_at).iter().chain(&self.problem_times).any(|at| selection.contains(*at))
     }
 
     fn new(id: RequestId, entry: &SealedEntry, subject: Arc<Subject>, evidence: &Evidence, history: &History) -> Self {
@@ -259,7 +266,7 @@ impl TrackedRequest {
             further_changes: 0,
             allows_cluster_changes: allows_cluster_changes(entry, evidence),
             has_failed: false,
-            has_problem_in_period: false,
+            problem_times: Vec::new(),
             open: None,
         }
     }

@@ -89,7 +89,7 @@ pub struct ReportRow {
 }
 
 /// The texts of a request's opening and claim.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct RequestDetails {
     tickets: Vec<String>,
     pub reason: String,

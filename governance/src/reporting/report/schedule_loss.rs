@@ -23,7 +23,7 @@ const MAX_SEARCH_LENGTH: TimeDelta = TimeDelta::days(20 * 366);
 /// The end of a safeguard that doesn't pass with time.
 pub(super) const ENDLESS: Timestamp = Timestamp::MAX_UTC;
 
-#[derive(Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 pub(super) struct ScheduleLoss {
     weakening: ScheduleChange,
     newest: Option<ScheduleChange>,

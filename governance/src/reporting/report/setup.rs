@@ -5,7 +5,7 @@ use crate::event::EventKind;
 use crate::ids::RequestId;
 use std::collections::BTreeSet;
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Setup {
     pub is_over: bool,
     /// The requests that got a review during it.

@@ -33,6 +33,7 @@ impl JsonlExportWriter {
         context: AuditContext,
         criteria: Option<EventCriteria>,
         (name, description): (String, String),
+        after: Option<&Checkpoint>,
         SignedExportEnd { key, head, trailing_fault }: SignedExportEnd,
     ) -> Self {
         let filter =
@@ -44,8 +45,8 @@ impl JsonlExportWriter {
             organization_name: name,
             public_key,
             exported_at: system.now(),
-            first: 1,
-            previous: chain::Hash::GENESIS,
+            first: after.map_or(1, |after| after.sequence + 1),
+            previous: after.map_or(chain::Hash::GENESIS, |after| after.hash),
             head,
             filter,
         };
@@ -65,6 +66,12 @@ pub(super) struct SignedExportEnd {
     /// The signed checkpoint of the export's last event.
     pub head: Checkpoint,
     trailing_fault: Option<String>,
+}
+
+impl SignedExportEnd {
+    pub(super) const fn can_follow(&self, earlier: &Checkpoint) -> bool {
+        self.trailing_fault.is_none() && self.head.sequence > earlier.sequence
+    }
 }
 
 /// The result of verifying the log before an export. The verified chain is later signed together with the export's own

@@ -15,6 +15,7 @@ use crate::store::organization::{facts, organizations};
 use crate::store::{Store, Tx};
 use crate::{Caller, Error, OrInternal, System};
 use governance::Permission;
+use governance::audit::Checkpoint;
 use governance::event::EventDetail;
 use jsonl::ExportVerification;
 
@@ -77,6 +78,8 @@ pub struct Export {
     store: Store,
     writer: Box<dyn ExportWriter>,
     next: AuditExportStage,
+    /// The sequence number of the event before the export's first.
+    pub(super) after: i64,
     /// The sequence number of the last event in the export.
     through: i64,
 }
@@ -104,10 +107,10 @@ enum AuditExportStage {
 /// never signed.
 #[operation]
 pub async fn begin(system: &System, caller: &Caller, filter: &AuditFilter, format: Format) -> Result<Export, Error> {
-    begin_as(system, caller, filter, format, format.title()).await
+    begin_as(system, caller, filter, format, format.title(), None).await
 }
 
-/// `title` names the format in the export's event.
+/// `title` names the format in the export's event. A verifiable export of an intact log starts `after` that event.
 #[boxed]
 pub(super) async fn begin_as(
     system: &System,
@@ -115,6 +118,7 @@ pub(super) async fn begin_as(
     filter: &AuditFilter,
     format: Format,
     title: &str,
+    after: Option<&Checkpoint>,
 ) -> Result<Export, Error> {
     system.store.read().await?.authorize(caller, Permission::AuditRead).await?;
     let verification = match format {
@@ -145,12 +149,13 @@ pub(super) async fn begin_as(
     let tx = system.store.read().await?;
     let context = AuditContext::load(&tx, caller.organization).await?;
     let criteria = filter.criteria(&tx, &context).await?;
+    let after = after.filter(|after| end.as_ref().is_some_and(|end| end.can_follow(after)));
     let (writer, through): (Box<dyn ExportWriter>, i64) = match end {
         None => (Box::new(csv::CsvExportWriter::new(context, criteria)), through),
         Some(end) => {
             let through = i64::try_from(end.head.sequence).or_internal()?;
             let labels = (organization.name, description);
-            (Box::new(jsonl::JsonlExportWriter::new(system, context, criteria, labels, end)), through)
+            (Box::new(jsonl::JsonlExportWriter::new(system, context, criteria, labels, after, end)), through)
         }
     };
     Ok(Export {
@@ -159,6 +164,7 @@ pub(super) async fn begin_as(
         store: system.store.clone(),
         writer,
         next: AuditExportStage::Header,
+        after: after.map_or(0, |after| after.sequence.cast_signed()),
         through,
     })
 }
@@ -170,7 +176,7 @@ impl Export {
         let stage_after =
             |after| if after < self.through { AuditExportStage::Lines(after) } else { AuditExportStage::Footer };
         let (next, bytes) = match self.next {
-            AuditExportStage::Header => (stage_after(0), self.writer.header(&self.store.read().await?).await?),
+            AuditExportStage::Header => (stage_after(self.after), self.writer.header(&self.store.read().await?).await?),
             AuditExportStage::Lines(after) => {
                 let range = SequenceRange { after, through: self.through.min(after + EXPORT_BATCH_SIZE) };
                 (stage_after(range.through), self.writer.lines(&self.store.for_long_work().read().await?, range).await?)

@@ -2,6 +2,7 @@
 
 mod answers;
 mod arranged;
+mod cached;
 mod columns;
 mod company;
 mod doubts;

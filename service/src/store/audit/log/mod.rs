@@ -9,6 +9,7 @@ pub mod search;
 mod shorten;
 mod targets;
 mod text;
+mod trigrams;
 
 pub use cursor::Cursor;
 pub use further::FurtherEvents;
@@ -16,6 +17,7 @@ pub use place::for_place;
 pub use policy::for_policy;
 pub use search::EventCriteria;
 pub(crate) use targets::{CachedTargets, target_history};
+pub(crate) use trigrams::TrigramCache;
 
 use crate::Error;
 use crate::store::Tx;

@@ -1,14 +1,16 @@
 //! Searches events for words. An event's sentence and its actor's name aren't stored, so SQL can't do that.
 
 use super::search::{self, MAX_SCANNED_EVENTS};
-use super::{Cursor, EventCriteria, EventViewPage, build_views};
+use super::trigrams::Trigrams;
+use super::{Cursor, EventCriteria, EventViewPage, build_views, load_column_by_id};
 use crate::Error;
 use crate::store::Tx;
-use crate::store::entities::requests;
+use crate::store::entities::{events, requests, tokens};
 use crate::store::organization::facts;
-use governance::ids::OrganizationId;
+use governance::ids::{ClusterId, EnvironmentId, OrganizationId, ProjectId};
 use governance::organization::people::Roster;
 use governance::reporting::evidence;
+use governance::support::names;
 use governance::support::search_terms::SearchTerms;
 use governance::wire::events::EventView;
 use governance::{Place, Resources};
@@ -17,6 +19,7 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QuerySelect};
 use serde_json::Value;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use uuid::Uuid;
 
 const MAX_BATCH_SIZE: u64 = 1_000;
@@ -35,7 +38,7 @@ pub(super) async fn find(
         // Batches start small, because a common text fills the page at once.
         let size = (scanned + limit + 1).min(MAX_BATCH_SIZE).min(MAX_SCANNED_EVENTS - scanned);
         let batch = search::find(tx, organization, criteria, after, size).await?;
-        events.extend(filter(tx, organization, criteria, build_views(tx, batch.rows, roster).await?).await?);
+        events.extend(search_rows(tx, organization, criteria, batch.rows, roster).await?);
         (after, scanned) = (batch.next, scanned + size);
         if events.len() as u64 > limit {
             events.truncate(limit as usize);
@@ -48,6 +51,52 @@ pub(super) async fn find(
     }
 }
 
+/// Like [`filter`], but builds views only for the rows that earlier searches can't rule out.
+async fn search_rows(
+    tx: &Tx,
+    organization: OrganizationId,
+    criteria: &EventCriteria,
+    rows: Vec<events::Model>,
+    roster: &Roster,
+) -> Result<Vec<EventView>, Error> {
+    let Some(terms) = criteria.text.as_deref().map(SearchTerms::parse).filter(|terms| !has_json(terms)) else {
+        return filter(tx, organization, criteria, build_views(tx, rows, roster).await?).await;
+    };
+    let snapshot = facts::snapshot(tx, organization).await?;
+    let (resources, trigrams) = (&snapshot.facts.resources, &tx.read_caches()?.trigrams);
+    let requests = request_words(tx, rows.iter().filter_map(|row| row.request_id).collect()).await?;
+    let token_ids = rows.iter().filter_map(|row| row.token_id).collect();
+    let tokens: BTreeMap<Uuid, String> =
+        load_column_by_id::<tokens::Entity, _>(tx, [tokens::Column::Id, tokens::Column::Name], token_ids).await?;
+
+    let with_key = |row: events::Model| {
+        let places = [
+            row.project_id.map(|id| Place::Project(ProjectId(id))),
+            row.environment_id.map(|id| Place::Environment(EnvironmentId(id))),
+            row.cluster_id.map(|id| Place::Cluster(ClusterId(id))),
+        ];
+        let sources = (
+            (&row.subject, &row.happening, row.actor_id, snapshot.row.people_version),
+            places.map(|place| place.and_then(|place| current_name(place, resources))),
+            (row.request_id.and_then(|id| requests.get(&id)), row.token_id.and_then(|id| tokens.get(&id))),
+        );
+        ((row.id, BuildHasherDefault::<DefaultHasher>::new().hash_one(sources)), row)
+    };
+    let mut candidates = Vec::from_iter(rows.into_iter().map(with_key));
+    let wanted = Trigrams::new(terms.words().iter().map(String::as_str));
+    trigrams.retain_candidates(organization, resources.actions(), &wanted, &mut candidates);
+
+    let (keys, rows): (Vec<_>, _) = candidates.into_iter().unzip();
+    let (mut found, mut searched) = (Vec::new(), Vec::new());
+    for (key, event) in keys.into_iter().zip(build_views(tx, rows, roster).await?) {
+        let text = names::search_key(&searched_texts(&event, resources, &requests, false).join(" "));
+        searched.push((key, Trigrams::new([text.as_str()])));
+        found.extend(terms.matches_key(&text).then_some(event));
+    }
+    trigrams.insert(organization, resources.actions(), searched);
+    Ok(found)
+}
+
 /// Keeps the events that have every word of the search.
 pub(super) async fn filter(
     tx: &Tx,
@@ -57,26 +106,44 @@ pub(super) async fn filter(
 ) -> Result<Vec<EventView>, Error> {
     let Some(terms) = criteria.text.as_deref().map(SearchTerms::parse) else { return Ok(events) };
     let resources = facts::resources(tx, organization).await?;
-    let requests = request_words(tx, &events).await?;
-    // A word such as "reason" would otherwise find every event that has this field.
-    let has_json = terms.words().iter().any(|word| word.contains("\":"));
+    let requests =
+        request_words(tx, events.iter().filter_map(|event| Some(event.request.as_ref()?.id.0)).collect()).await?;
 
     events.retain(|event| {
-        let mut texts = shown_texts(event, &resources);
-        texts.extend(event.request.as_ref().and_then(|request| requests.get(&request.id.0)).map(Cow::from));
-        add_detail(&event.detail, has_json, &mut texts);
+        let texts = searched_texts(event, &resources, &requests, has_json(&terms));
         terms.matches_across(&Vec::from_iter(texts.iter().map(AsRef::as_ref)))
     });
     Ok(events)
 }
 
+/// Whether the search is for a field. A word such as "reason" would otherwise find every event that has this field.
+fn has_json(terms: &SearchTerms) -> bool {
+    terms.words().iter().any(|word| word.contains("\":"))
+}
+
 /// Returns the artifacts, commits and versions of the events' requests, so that "4.17.2 approved" finds the approvals.
-async fn request_words(tx: &Tx, events: &[EventView]) -> Result<BTreeMap<Uuid, String>, Error> {
-    let ids = BTreeSet::from_iter(events.iter().filter_map(|event| Some(event.request.as_ref()?.id.0)));
+async fn request_words(tx: &Tx, ids: BTreeSet<Uuid>) -> Result<BTreeMap<Uuid, String>, Error> {
     let words = Expr::cust("COALESCE(tickets, '') || ' ' || COALESCE(versions, '')");
     let query = requests::Entity::find().select_only().column(requests::Column::Id).expr(words);
     let rows: Vec<(Uuid, String)> = query.filter(requests::Column::Id.is_in(ids)).into_tuple().all(&**tx).await?;
     Ok(rows.into_iter().collect())
+}
+
+/// Whatever these texts depend on must be part of the key in [`search_rows`].
+fn searched_texts<'a>(
+    event: &'a EventView,
+    resources: &Resources,
+    requests: &'a BTreeMap<Uuid, String>,
+    has_json: bool,
+) -> Vec<Cow<'a, str>> {
+    let mut texts = shown_texts(event, resources);
+    texts.extend(event.request.as_ref().and_then(|request| requests.get(&request.id.0)).map(Cow::from));
+    add_detail(&event.detail, has_json, &mut texts);
+    texts
+}
+
+fn current_name(place: Place, resources: &Resources) -> Option<String> {
+    place.exists(resources).then(|| place.name(resources))
 }
 
 /// Returns what the audit page says about an event, and the current name of its target.
@@ -89,7 +156,7 @@ fn shown_texts<'a>(event: &'a EventView, resources: &Resources) -> Vec<Cow<'a, s
     texts.extend(event.request.as_ref().map(|request| format!("#{}", request.number).into()));
 
     let place = event.resource.map(|resource| Place::new(resource.kind, resource.id));
-    texts.extend(place.filter(|place| place.exists(resources)).map(|place| place.name(resources).into()));
+    texts.extend(place.and_then(|place| current_name(place, resources)).map(Cow::from));
     texts
 }
 

@@ -15,7 +15,8 @@ use crate::config::LogFormat;
 pub(crate) static ERRORS: LazyLock<Counter> = LazyLock::new(Counter::default);
 
 /// The library for logins warns of "suspicious activity" at each call with an expired one, which is ordinary.
-const DEFAULT_FILTER: &str = "warn,server=info,service=info,app=info,security=info,tower_sessions_core::session=error";
+pub const DEFAULT_FILTER: &str =
+    "warn,server=info,service=info,app=info,security=info,tower_sessions_core::session=error";
 
 struct CountErrors;
 

@@ -9,6 +9,7 @@ use governance::wire::directory::{MemberBody, OrganizationBody};
 use service::accounts::factors::{self, Proof};
 use service::accounts::{login, organizations, recovery};
 use service::directory::{self, members};
+use tracing::instrument::WithSubscriber;
 
 /// Returns the `name=value` part of a response's session cookie.
 fn cookie_pair(response: &TestResponse) -> String {
@@ -235,5 +236,23 @@ async fn session_of_a_deactivated_member_never_reaches_the_organization_again() 
         set_active(true).await;
         assert_eq!(current_organization(&browser).await, None);
         assert_eq!(current_organization(&site.signed_in("bo@example.com").await).await.as_deref(), Some("Acme"));
+    }
+}
+
+#[tokio::test]
+async fn expired_login_is_not_worth_a_warning() {
+    let site = crate::site::site().await;
+    site.owner().await;
+    let cookie = cookie_pair(&sign_in(&site.browser(), "di@example.com", PASSWORD).await);
+    site.clock.advance(TimeDelta::hours(13));
+
+    // While there is only one subscriber, a test on another thread can turn a log statement off for all threads.
+    let _second = tracing::Dispatch::new(tracing_subscriber::registry());
+    for (filter, is_logged) in [("warn", true), (server::logging::DEFAULT_FILTER, false)] {
+        let log = tempfile::NamedTempFile::new().unwrap();
+        let subscriber = tracing_subscriber::fmt().with_env_filter(filter).with_writer(log.reopen().unwrap()).finish();
+        let call = site.browser().get("/api/v1/requests").add_header("cookie", &cookie);
+        call.into_future().with_subscriber(subscriber).await.assert_status(StatusCode::UNAUTHORIZED);
+        assert_eq!(std::fs::read_to_string(log.path()).unwrap().contains("WARN"), is_logged, "{filter}");
     }
 }

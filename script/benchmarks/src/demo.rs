@@ -96,6 +96,11 @@ impl Demo {
         self.serve_at(&postgres::copy(&self.program, database, postgres)?, &database.with_extension("postgres.log"))
     }
 
+    /// Starts a server on PostgreSQL if there is one, and otherwise on SQLite.
+    pub fn serve_on(&self, database: &Path, postgres: Option<&str>) -> Result<Server> {
+        postgres.map_or_else(|| self.serve(database), |postgres| self.serve_on_postgres(database, postgres))
+    }
+
     fn serve_at(&self, address: &str, log: &Path) -> Result<Server> {
         let mut command = Command::new(&self.program);
         command.args(["serve", "--listen", "127.0.0.1:0", "--token-requests-per-minute", "0", "--database-url"]);

@@ -6,6 +6,7 @@ mod burst;
 mod client;
 mod coverage;
 mod decisions;
+mod delay;
 mod demo;
 mod everything;
 mod grow;
@@ -37,7 +38,7 @@ struct Options {
     /// The server program of an earlier release, to compare throughput, approvers, reads, decisions and coverage with
     #[arg(long)]
     previous: Option<PathBuf>,
-    /// The URL of a temporary PostgreSQL server, without a database name, to also run everything, growth, approvers, waiting and releases there
+    /// The URL of a temporary PostgreSQL server, without a database name, to also run everything, growth, approvers, waiting, releases and throughput there
     #[arg(long)]
     postgres: Option<String>,
     /// The program of the Open Policy Agent, for decisions
@@ -90,7 +91,9 @@ async fn main() -> Result<()> {
                 }
             }
             Group::Memory => growth::memory(&demo, folder).await?,
-            Group::Throughput => throughput::measure(&demo, previous.as_ref(), folder).await?,
+            Group::Throughput => {
+                throughput::measure(&demo, previous.as_ref(), folder, options.postgres.as_deref()).await?
+            }
             Group::Waiting => waiting::measure(&demo, folder, options.postgres.as_deref()).await?,
             Group::Releases => {
                 releases::measure(&demo, folder, options.postgres.as_deref()).await?;

@@ -1,6 +1,7 @@
 //! Measures complete request lifecycles per second: open, approve twice, claim and report.
 
 use crate::client::{Client, json_of};
+use crate::delay;
 use crate::demo::{Demo, ENVIRONMENTS, id_of};
 use crate::server::Server;
 use crate::statistics::{median, print_table};
@@ -28,14 +29,33 @@ struct MeasuredServer {
     demo: Option<Arc<Demo>>,
 }
 
-pub async fn measure(demo: &Arc<Demo>, previous: Option<&Arc<Demo>>, folder: &Path) -> Result<()> {
-    let mut contenders = vec![
-        countersign("Countersign", demo, &folder.join("throughput.db"))?,
-        MeasuredServer { name: "bare server", server: start_bare(&folder.join("throughput-bare.db"))?, demo: None },
-    ];
-    if let Some(previous) = previous {
-        contenders.push(countersign("previous release", previous, &folder.join("throughput-previous.db"))?);
+pub async fn measure(
+    demo: &Arc<Demo>,
+    previous: Option<&Arc<Demo>>,
+    folder: &Path,
+    postgres: Option<&str>,
+) -> Result<()> {
+    let mut databases = vec![("SQLite".to_owned(), None)];
+    if let Some(postgres) = postgres {
+        databases.push(("PostgreSQL".to_owned(), Some(postgres.to_owned())));
+        databases.push((format!("PostgreSQL with a delay of {:?}", delay::DELAY), Some(delay::start(postgres)?)));
     }
+
+    for (number, (database, postgres)) in databases.iter().enumerate() {
+        let file = |name: &str| folder.join(format!("throughput_{name}_{number}.db"));
+        let mut contenders = vec![countersign("Countersign", demo, &file("current"), postgres.as_deref())?];
+        if postgres.is_none() {
+            contenders.push(MeasuredServer { name: "bare server", server: start_bare(&file("bare"))?, demo: None });
+        }
+        if let Some(previous) = previous {
+            contenders.push(countersign("previous release", previous, &file("previous"), postgres.as_deref())?);
+        }
+        compare(database, contenders).await?;
+    }
+    Ok(())
+}
+
+async fn compare(database: &str, contenders: Vec<MeasuredServer>) -> Result<()> {
     let contenders: Vec<Arc<MeasuredServer>> = contenders.into_iter().map(Arc::new).collect();
     let mut rates = vec![[Vec::new(), Vec::new()]; contenders.len()];
     for round in 0..=ROUNDS {
@@ -61,7 +81,7 @@ pub async fn measure(demo: &Arc<Demo>, previous: Option<&Arc<Demo>>, folder: &Pa
         ]);
     }
     let title = format!(
-        "Throughput: rounds a second (open, approve twice, claim, report), median of {ROUNDS}. The ratio is that of \
+        "Throughput on {database}: rounds a second (open, approve twice, claim, report), median of {ROUNDS}. The ratio is that of \
          Countersign to the server."
     );
     let many = format!("{} clients", CLIENTS[0]);
@@ -69,9 +89,14 @@ pub async fn measure(demo: &Arc<Demo>, previous: Option<&Arc<Demo>>, folder: &Pa
     Ok(())
 }
 
-fn countersign(name: &'static str, demo: &Arc<Demo>, database: &Path) -> Result<MeasuredServer> {
+fn countersign(
+    name: &'static str,
+    demo: &Arc<Demo>,
+    database: &Path,
+    postgres: Option<&str>,
+) -> Result<MeasuredServer> {
     demo.copy(database)?;
-    Ok(MeasuredServer { name, server: demo.serve(database)?, demo: Some(demo.clone()) })
+    Ok(MeasuredServer { name, server: demo.serve_on(database, postgres)?, demo: Some(demo.clone()) })
 }
 
 /// Starts the `bare` binary, which is built next to this one, with a new database.

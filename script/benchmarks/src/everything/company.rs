@@ -38,10 +38,7 @@ impl Company {
             Size { members: times(members), pending: times(pending), decided: times(decided), events: times(events) },
         )?;
 
-        let server = match postgres {
-            Some(postgres) => demo.serve_on_postgres(database, postgres)?,
-            None => demo.serve(database)?,
-        };
+        let server = demo.serve_on(database, postgres)?;
         let mut company = Self {
             client: Client::connect(server.address).await?,
             server,

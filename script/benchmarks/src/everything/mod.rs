@@ -1,6 +1,7 @@
 //! Times every page and `GET` route, the main writes and the commands, in a usual company and in one ten times as large.
 
 mod company;
+mod payloads;
 mod reads;
 mod writes;
 
@@ -101,7 +102,8 @@ async fn run_round(
         timings.time(route, company.client.send(Method::GET, path, Some(&company.owner), false, None)).await?;
     }
     writes::changes(company, round, timings).await?;
-    writes::large_payload(demo, company, round, timings).await
+    writes::whole_policy_file(company, timings).await?;
+    payloads::measure(demo, company, round, timings).await
 }
 
 fn run_commands(program: &Path, company: &Company, folder: &Path, timings: &mut Timings) -> Result<()> {

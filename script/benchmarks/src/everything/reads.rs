@@ -25,7 +25,7 @@ const NOT_TIMED: &[&str] = &[
 ];
 
 /// Pages whose usual work starts with a query.
-const WITH_QUERY: [&str; 9] = [
+const WITH_QUERY: [&str; 11] = [
     "/approvals?view=decided",
     "/approvals?view=pending&q=checkout",
     "/audit?q=nothing+like+it",
@@ -33,6 +33,8 @@ const WITH_QUERY: [&str; 9] = [
     "/audit/report?project=app-0-0",
     "/environments?action=release.deploy",
     "/search?q=app-0",
+    "/simulator?action=release.deploy&project=app-0-0&environment=production",
+    "/api/v1/audit-events/report?project=app-0-0",
     "/api/v1/requests?environment=production",
     "/api/v1/calendar?environment=app-0-0/production",
 ];

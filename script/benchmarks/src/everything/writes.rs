@@ -4,12 +4,9 @@ use super::Timings;
 use super::company::{Company, access_for};
 use crate::client::json_of;
 use crate::demo::{Demo, id_of};
-use anyhow::Result;
+use anyhow::{Context, Result};
 use hyper::Method;
 use serde_json::{Value, json};
-
-/// About 500 KB of manifests.
-const MANIFESTS: usize = 1_700;
 
 /// Times a whole release.
 pub async fn release(demo: &Demo, company: &mut Company, timings: &mut Timings) -> Result<()> {
@@ -61,31 +58,30 @@ pub async fn changes(company: &mut Company, round: usize, timings: &mut Timings)
     let name = format!("Round {round}");
     send("create a token", Method::POST, "tokens", json!({ "name": name, "scopes": ["requests.read"] })).await?;
     send("create a team", Method::POST, "teams", json!({ "name": name })).await?;
+
+    let session = json!({ "reason": "Checkout is down", "actions": ["release.deploy"], "scope": { "projects": ["checkout"] },
+        "minutes": 30, "understood": true });
+    let session = id_of(&send("start break-glass", Method::POST, "break-glass-sessions", session).await?)?;
+    let path = format!("break-glass-sessions/{session}/revocation");
+    send("end break-glass", Method::POST, &path, json!({ "reason": "Checkout is back" })).await?;
     Ok(())
 }
 
-/// Times opening a large release, and the first view of it.
-pub async fn large_payload(demo: &Demo, company: &mut Company, round: usize, timings: &mut Timings) -> Result<()> {
-    let payload = json!({ "mediaType": "application/yaml", "text": manifests(round + 1), "before": manifests(round) });
-    let target = json!({ "project": "api", "environment": "bench-3" });
-    let body = json!({ "action": "release.deploy", "target": target, "reason": "Fix checkout", "payload": payload });
+/// Times a request that changes every team's policy, and its page.
+pub async fn whole_policy_file(company: &mut Company, timings: &mut Timings) -> Result<()> {
+    let mut file = company.read("policy-set").await?;
+    let policies = file["policies"].as_array_mut().into_iter().flatten();
+    for policy in policies.filter(|policy| policy["name"].as_str().is_some_and(|name| name.starts_with("Releases of")))
+    {
+        policy["quorum"]["minApprovals"] = json!(3);
+    }
     let Company { client, owner, .. } = company;
-    let opened =
-        timings.time("open 500 KB of manifests", client.post("/api/v1/requests", Some(&demo.token), &body)).await?;
-    let page = format!("/approvals/{}", id_of(&opened)?);
-    timings
-        .time("/approvals/:id, first view of 500 KB", client.send(Method::GET, &page, Some(owner), false, None))
-        .await?;
-    Ok(())
-}
+    let apply = client.put("/api/v1/policy-set?reason=Measuring", Some(owner), &file);
+    let applied = json_of(&timings.time("apply a file that changes every policy", apply).await?)?;
+    let request = applied["request"].as_str().context("changing every policy needs no approval")?;
 
-fn manifests(version: usize) -> String {
-    let manifest = |number| {
-        format!(
-            "---\napiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: worker-{number}\n  namespace: shop\nspec:\n  replicas: 2\n  \
-             template:\n    spec:\n      containers:\n      - name: worker\n        image: registry.example/shop:1.{version}.0\n        \
-             env:\n        - name: QUEUE\n          value: queue-{number}\n"
-        )
-    };
-    (0..MANIFESTS).map(manifest).collect()
+    let page = format!("/approvals/{request}");
+    timings.time("/approvals/:id, of that file", client.send(Method::GET, &page, Some(owner), false, None)).await?;
+    client.post(&format!("/api/v1/requests/{request}/cancellation"), Some(owner), &json!({})).await?;
+    Ok(())
 }

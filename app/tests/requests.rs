@@ -415,7 +415,7 @@ fn link_to_a_line_reveals_it_on_a_later_page_or_in_folded_or_omitted_lines() {
     let long: String = (1..=5_000).map(|line| format!("line {line}\n")).collect();
     let part = render_payload_card(&text_payload("text/plain", &long, None), "line=4321");
     assert!(part.contains(r##"class="line line-sought""##) && part.contains(r#"id="L4321""#), "{}", &part[..2_000]);
-    assert!(strip_tags(&part).contains("Lines 4,001 to 5,000 of 5,000, part 5 of 5"));
+    assert!(strip_tags(&part).contains("Lines 4,001 to 4,400 of 5,000, part 11 of 13"));
     let after = long.replace("line 10\n", "line ten\n").replace("line 60\n", "line sixty\n");
     let payload = text_payload("text/plain", &after, Some(&long));
     let folded = render_payload_card(&payload, "line=A40");

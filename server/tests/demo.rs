@@ -104,7 +104,7 @@ async fn demo_tokens_have_no_events_after_their_last_used_time() {
     let address = [127, 0, 0, 1].into();
     let signed_in = login::login(system, &offered.email, &offered.password.clone().into(), address).await.unwrap();
     let owner = login::caller(system, signed_in.login, None).await.unwrap();
-    let listed = tokens::list(system, &owner).await.unwrap();
+    let listed = tokens::list(system, &owner, &Default::default()).await.unwrap().items;
     let last_used: BTreeMap<_, _> = listed.into_iter().map(|token| (token.name, token.last_used_at)).collect();
     let (mut seek, mut uses) = (PageRequest::first(), 0);
     loop {

@@ -155,7 +155,7 @@ async fn expect_small_pages(media_type: &str, count: u32, line: fn(u32) -> Strin
     for query in queries {
         let answer = browser.get(&format!("/approvals/{}{query}", request.id)).await;
         answer.assert_status_ok();
-        assert!(answer.as_bytes().len() < 1_000_000, "{query}: {} bytes", answer.as_bytes().len());
+        assert!(answer.as_bytes().len() < 300_000, "{query}: {} bytes", answer.as_bytes().len());
     }
     let download = browser.get(&format!("/approvals/{}/payload", request.id)).await;
     assert!(download.text() == after, "the download isn't the whole payload");

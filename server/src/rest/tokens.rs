@@ -10,7 +10,7 @@ use service::{System, tokens};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::common::{Paging, created};
+use super::common::{Paging, created, parse_pagination};
 use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, OptionalJson, Query};
 use super::problem::{Details, Problem};
 use crate::state::AppState;
@@ -29,7 +29,7 @@ async fn list(
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
 ) -> Result<Json<Page<TokenView>>, Problem> {
-    paging.paginate(tokens::list(&system, &caller).await?, |token| token.id)
+    Ok(Json(tokens::list(&system, &caller, &parse_pagination(paging.after, paging.limit)?).await?))
 }
 
 /// Issue a token

@@ -32,6 +32,7 @@ mod insights;
 mod labels;
 mod late_reviews;
 mod login;
+mod long_lists;
 mod mail;
 mod members;
 mod new_request;

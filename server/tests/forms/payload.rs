@@ -70,10 +70,10 @@ async fn long_payload_is_paginated_and_downloads_in_full() {
     let payload = json!({ "mediaType": "text/plain", "text": text });
     let (request, owner) = show_deployment(&acme, json!({ "payload": payload })).await;
     let viewer = owner.card("What will change");
-    viewer.assert_contains("Lines 1 to 1,000 of 2,001");
-    assert_eq!(viewer.find(".line").count(), 1000);
+    viewer.assert_contains("Lines 1 to 400 of 2,001");
+    assert_eq!(viewer.find(".line").count(), 400);
     viewer.follow("Next part").await;
-    viewer.assert_contains("Lines 1,001 to 2,000 of 2,001");
+    viewer.assert_contains("Lines 401 to 800 of 2,001");
     viewer.fill("Line", "2001");
     viewer.press("Go to line").await;
     viewer.find(".line-sought").assert_contains("Row 2001");

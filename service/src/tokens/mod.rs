@@ -15,6 +15,7 @@ pub(crate) use issue::{ensure_no_escalation, validate_lifetime};
 pub use rotate::rotate;
 pub(crate) use secret::{is_valid_secret, new as new_secret};
 
+use crate::page::PageRequest;
 use crate::secret::fingerprint;
 use crate::store::Tx;
 use crate::store::audit::events;
@@ -23,18 +24,20 @@ use crate::store::organization::facts;
 use crate::{Caller, Error, System};
 use governance::event::{Actor, EventDetail};
 use governance::ids::{MemberId, OrganizationId, TokenId};
+use governance::wire::Page;
 use governance::wire::directory::{TokenScope, TokenView};
 use governance::{Permission, Timestamp};
 
-/// Returns the organization's tokens, including revoked ones, the newest first.
+/// Returns a page of the organization's tokens, including revoked ones, the newest first.
 #[operation]
-pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TokenView>, Error> {
+pub async fn list(system: &System, caller: &Caller, page: &PageRequest) -> Result<Page<TokenView>, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::TokensManage).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
-    let all = tokens::list(&tx, caller.organization).await?;
+    let mut found = tokens::list_before(&tx, caller.organization, page.parse_cursor()?, page.limit() + 1).await?;
+    let next = page.truncate_to_page(&mut found, |token| token.id.to_string());
     let now = system.now();
-    Ok(all.into_iter().map(|token| token.into_view(&roster, now)).collect())
+    Ok(Page { items: found.into_iter().map(|token| token.into_view(&roster, now)).collect(), next })
 }
 
 /// Revokes a token permanently. Does nothing if it's already revoked.

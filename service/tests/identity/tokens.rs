@@ -37,7 +37,7 @@ async fn a_token_acts_for_the_member_who_issued_it_within_its_scopes() {
 async fn token_list_never_contains_a_secret() {
     let (world, cast) = world_with_cast().await;
     let issued = issue(&world.system, &cast.di, &["audit.read"]).await;
-    let list = tokens::list(&world.system, &cast.di).await.unwrap();
+    let list = tokens::list(&world.system, &cast.di, &Default::default()).await.unwrap().items;
     assert_eq!(list, [issued.token]);
     assert!(!serde_json::to_string(&list).unwrap().contains(&issued.secret[8..]));
 }
@@ -68,7 +68,7 @@ async fn revoked_token_is_rejected_but_stays_listed() {
     tokens::revoke(&world.system, &cast.di, id).await.unwrap();
     tokens::revoke(&world.system, &cast.di, id).await.unwrap();
     assert!(matches!(tokens::authenticate(&world.system, &issued.secret).await, Err(Error::Unauthenticated)));
-    assert!(tokens::list(&world.system, &cast.di).await.unwrap()[0].revoked_at.is_some());
+    assert!(tokens::list(&world.system, &cast.di, &Default::default()).await.unwrap().items[0].revoked_at.is_some());
     let told = world.audit_lines(&cast.di).await;
     assert_eq!(told.iter().filter(|line| *line == "Di revoked the API token [token ci]").count(), 1);
 }
@@ -88,7 +88,7 @@ async fn last_use_is_recorded_at_most_once_a_minute() {
     let issued = issue(&world.system, &cast.di, &["audit.read"]).await;
     let use_it = async || {
         tokens::authenticate(&world.system, &issued.secret).await.unwrap();
-        tokens::list(&world.system, &cast.di).await.unwrap()[0].last_used_at
+        tokens::list(&world.system, &cast.di, &Default::default()).await.unwrap().items[0].last_used_at
     };
     let first = use_it().await;
     assert_eq!(first, Some(world.system.now()));
@@ -112,9 +112,12 @@ async fn managing_tokens_needs_the_permission_and_the_scope() {
     let (world, cast) = world_with_cast().await;
     let refused = tokens::issue(&world.system, &cast.bo, token_body(&["audit.read"], None), None).await;
     assert_eq!(error_text(refused), "you need the permission tokens.manage for that");
-    assert!(tokens::list(&world.system, &cast.bo).await.is_err());
+    assert!(tokens::list(&world.system, &cast.bo, &Default::default()).await.is_err());
     let token = world.token(&cast.di, &["audit.read"]).await;
-    assert_eq!(error_text(tokens::list(&world.system, &token).await), "this token needs the scope tokens.manage");
+    assert_eq!(
+        error_text(tokens::list(&world.system, &token, &Default::default()).await),
+        "this token needs the scope tokens.manage"
+    );
 }
 
 #[tokio::test]
@@ -136,7 +139,7 @@ async fn another_organizations_token_is_not_found() {
     let zoe = world.other_owner().await;
     let issued = issue(&world.system, &cast.di, &["audit.read"]).await;
     assert_eq!(error_text(tokens::revoke(&world.system, &zoe, issued.token.id.into()).await), "token not found");
-    assert_eq!(tokens::list(&world.system, &zoe).await.unwrap(), []);
+    assert_eq!(tokens::list(&world.system, &zoe, &Default::default()).await.unwrap().items, []);
     tokens::authenticate(&world.system, &issued.secret).await.unwrap();
 }
 
@@ -182,7 +185,7 @@ async fn idempotency_key_issues_one_token_and_shows_its_secret_once() {
     for refused in refused {
         assert!(matches!(&refused, Err(Error::Conflict(says)) if says.contains(&id)), "{refused:?}");
     }
-    assert_eq!(tokens::list(&world.system, &cast.di).await.unwrap().len(), 1);
+    assert_eq!(tokens::list(&world.system, &cast.di, &Default::default()).await.unwrap().items.len(), 1);
 }
 
 fn rotation_body(keep_previous_hours: u32) -> RotateTokenBody {
@@ -203,7 +206,7 @@ async fn rotated_token_accepts_both_secrets_during_the_grace_period() {
         let caller = tokens::authenticate(system, secret).await.unwrap();
         assert_eq!(caller.token.unwrap().id, id);
     }
-    let shown = async || tokens::list(system, &cast.di).await.unwrap()[0].previous_until;
+    let shown = async || tokens::list(system, &cast.di, &Default::default()).await.unwrap().items[0].previous_until;
     assert_eq!(shown().await, second.token.previous_until);
     world.clock.advance(TimeDelta::hours(24));
     assert_eq!(shown().await, None, "it is over");
@@ -223,7 +226,7 @@ async fn last_use_of_the_previous_secret_is_tracked_after_rotation() {
     let id = first.token.id.into();
     let second = tokens::rotate(system, &cast.di, id, rotation_body(24), None).await.unwrap();
     assert_eq!(second.token.previous_used_at, None);
-    let shown = async || tokens::list(system, &cast.di).await.unwrap().remove(0);
+    let shown = async || tokens::list(system, &cast.di, &Default::default()).await.unwrap().items.remove(0);
     tokens::authenticate(system, &second.secret).await.unwrap();
     assert_eq!(shown().await.previous_used_at, None, "the new one was used");
     tokens::authenticate(system, &first.secret).await.unwrap();
@@ -266,7 +269,7 @@ async fn revoking_a_rotated_token_invalidates_both_secrets() {
     for secret in [first.secret, second.secret] {
         assert!(matches!(tokens::authenticate(&world.system, &secret).await, Err(Error::Unauthenticated)));
     }
-    assert_eq!(tokens::list(&world.system, &cast.di).await.unwrap()[0].previous_until, None);
+    assert_eq!(tokens::list(&world.system, &cast.di, &Default::default()).await.unwrap().items[0].previous_until, None);
 }
 
 #[tokio::test]

@@ -368,7 +368,7 @@ async fn long_poll_returns_the_latest_state_and_fails_if_its_token_is_revoked() 
     assert_eq!(waited.view, requests::show(&world.system, &token, id).await.unwrap());
 
     let (refused, ()) = tokio::join!(wait(None, 30), async {
-        let all = service::tokens::list(&world.system, &cast.di).await.unwrap();
+        let all = service::tokens::list(&world.system, &cast.di, &Default::default()).await.unwrap().items;
         service::tokens::revoke(&world.system, &cast.di, all[0].id.into()).await.unwrap();
     });
     assert!(matches!(refused, Err(Error::Unauthenticated)), "{refused:?}");

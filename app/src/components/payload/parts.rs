@@ -6,8 +6,9 @@ use reader::Row;
 
 /// Longer lines are split into pieces of this size, one per row.
 pub const MAX_PIECE_BYTES: usize = 2_048;
-pub const MAX_ROWS_PER_PART: usize = 1_000;
-pub const MAX_BYTES_PER_PART: usize = 64 * 1024;
+/// A row takes about 400 bytes of HTML, and a page should stay below 300 KB.
+pub const MAX_ROWS_PER_PART: usize = 400;
+pub const MAX_BYTES_PER_PART: usize = 32 * 1024;
 
 /// Returns the number of pieces that a line of this length is split into, at least one.
 pub fn piece_count(bytes: usize) -> usize {
@@ -116,12 +117,12 @@ mod tests {
 
     #[test]
     fn every_line_is_in_exactly_one_part_and_parts_are_bounded() {
-        let lines = vec!["image: api"; 2_500];
+        let lines = vec!["image: api"; 1_000];
         let rows = all_rows(&lines);
-        assert_eq!(rows.iter().map(Vec::len).collect::<Vec<_>>(), [1_000, 1_000, 500]);
-        assert_eq!(rows[1][0], RowPosition { line: 1_000, piece: 0 });
+        assert_eq!(rows.iter().map(Vec::len).collect::<Vec<_>>(), [400, 400, 200]);
+        assert_eq!(rows[1][0], RowPosition { line: 400, piece: 0 });
         let parts = parts(&lines);
-        assert_eq!([0, 999, 1_000, 2_499, 9_999].map(|line| parts.part_for_line(line)), [1, 1, 2, 3, 3]);
+        assert_eq!([0, 399, 400, 999, 9_999].map(|line| parts.part_for_line(line)), [1, 1, 2, 3, 3]);
         assert_eq!(all_rows(&[]), [vec![]]);
     }
 

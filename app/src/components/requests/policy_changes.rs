@@ -6,7 +6,12 @@ use leptos::prelude::*;
 use words::view;
 
 use crate::components::comparison::FieldChanges;
-use crate::kit::{Badge, Card, Glyph, Tone};
+use crate::components::requests::draft::KeepsDraft;
+use crate::kit::{Badge, Card, Glyph, LinkButton, Size, Tone};
+
+/// The query parameter that selects a part of many changes.
+pub const CHANGES_PART: &str = "changes-part";
+const MAX_CHANGES_PER_PART: usize = 25;
 
 /// Lists each change with its effect on the policy's strength, examples and the changed fields. Renders nothing if the
 /// request changes no policy.
@@ -23,6 +28,47 @@ pub fn PolicyChangesCard(
             </Card>
         }
     })
+}
+
+/// Like [`PolicyChangesCard`], but shows only one part of many changes. Those that can weaken protection then come first,
+/// so that none is overlooked.
+#[component]
+pub fn PolicyChangesInParts(
+    mut changes: Vec<Planned>,
+    /// The one-based number of the part.
+    part: usize,
+    /// The path of the page.
+    page: String,
+) -> AnyView {
+    let (total, parts) = (changes.len(), changes.len().div_ceil(MAX_CHANGES_PER_PART));
+    if parts <= 1 {
+        return view! { <PolicyChangesCard changes /> }.into_any();
+    }
+    let can_weaken = |change: &Planned| change.effect.is_some_and(Change::can_weaken);
+    changes.sort_by_key(|change| !can_weaken(change));
+    let weakening = changes.partition_point(can_weaken);
+
+    let part = part.clamp(1, parts);
+    let range = (part - 1) * MAX_CHANGES_PER_PART..total.min(part * MAX_CHANGES_PER_PART);
+    let summary = t!(request.policy_changes_part, first = range.start + 1, last = range.end, total);
+    let description = (weakening > 0).then(|| t!(request.policy_changes_weakening, count = weakening));
+    let items = changes.drain(range).map(change_item).collect_view();
+    let link = |part: usize, label: &'static str| {
+        let href = format!("{page}?{CHANGES_PART}={part}#changes");
+        view! { <KeepsDraft href=href.clone() label><LinkButton href size=Size::Small>{label}</LinkButton></KeepsDraft> }
+    };
+    let previous = (part > 1).then(|| link(part - 1, t!(request.previous_changes)));
+    let next = (part < parts).then(|| link(part + 1, t!(request.next_changes)));
+    view! {
+        <Card title=t!(request.policy_changes_title) description=description.unwrap_or_default()>
+            <ul class="grid gap-5">{items}</ul>
+            <nav class="pagination mt-5" aria-label=t!(request.policy_changes_title)>
+                <p>{summary}</p>
+                <div class="actions">{previous} {next}</div>
+            </nav>
+        </Card>
+    }
+    .into_any()
 }
 
 pub(super) fn effect_badge(effect: Change) -> AnyView {

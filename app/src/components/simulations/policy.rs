@@ -87,7 +87,7 @@ fn EligibleApprovers(people: Vec<EligibleMember>) -> impl IntoView {
 /// Shows a policy that doesn't apply, with the first unmet condition above a collapsed list of all conditions.
 #[component]
 pub(super) fn UnmatchedPolicy(policy: SimulatedPolicy) -> impl IntoView {
-    let reason = policy.why.because.iter().find(|reason| !reason.holds).map(|reason| reason.description.clone());
+    let reason = first_unmet_condition(&policy);
     view! {
         <div class="policy">
             <div class="policy-head">
@@ -96,8 +96,18 @@ pub(super) fn UnmatchedPolicy(policy: SimulatedPolicy) -> impl IntoView {
                     <span class="policy-why">{t!(simulator.policy_version, version = policy.version)}</span>
                 </div>
             </div>
-            {reason.map(|reason| view! { <p class="policy-why">{capital(&reason)} "."</p> })}
+            {reason.map(|reason| view! { <p class="policy-why">{reason} "."</p> })}
             <Disclosure summary=t!(simulator.each_condition) class="disclosure-small"><FindingReasons because=policy.why.because /></Disclosure>
         </div>
     }
+}
+
+/// Like [`UnmatchedPolicy`], in one line.
+pub(super) fn unmatched_policy_line(policy: SimulatedPolicy) -> impl IntoView {
+    let reason = first_unmet_condition(&policy).map(|reason| format!(" · {reason}"));
+    view! { <li><a class="link" href=format!("/approval-policies/{}", policy.id)>{policy.name}</a><span class="text-muted">{reason}</span></li> }
+}
+
+fn first_unmet_condition(policy: &SimulatedPolicy) -> Option<String> {
+    policy.why.because.iter().find(|reason| !reason.holds).map(|reason| capital(&reason.description))
 }

@@ -6,13 +6,15 @@ use governance::wire::simulations::{ReceivedReview, SimulatedPolicy, SimulationV
 use leptos::prelude::*;
 use words::view;
 
-use super::policy::{MatchedPolicy, UnmatchedPolicy};
+use super::policy::{MatchedPolicy, UnmatchedPolicy, unmatched_policy_line};
 use crate::actions;
 use crate::components::policies::scope::capital;
 use crate::components::requests::suggested_approvers::SuggestedApproversLine;
 use crate::components::requests::timing::violation_list;
-use crate::kit::{Card, Glyph, Icon, Notice, Tone, VisuallyHidden, format_absolute};
+use crate::kit::{Card, Disclosure, Glyph, Icon, Notice, Tone, VisuallyHidden, format_absolute};
 use crate::moment::Moment;
+
+const MAX_EXPLAINED_POLICIES: usize = 12;
 
 /// Shows the simulated verdict, whether each review would be accepted, and the result of each policy.
 #[component]
@@ -73,9 +75,20 @@ fn matched_policies_card(policies: Vec<SimulatedPolicy>) -> impl IntoView {
     view! { <Card title=t!(simulator.applying_title) flush=true>{items.collect_view()}</Card> }
 }
 
-fn unmatched_policies_card(policies: Vec<SimulatedPolicy>) -> impl IntoView {
-    let items = policies.into_iter().map(|policy| view! { <UnmatchedPolicy policy /> });
-    view! { <Card title=t!(simulator.not_applying_title) flush=true>{items.collect_view()}</Card> }
+/// Of many policies, explains those in full that come closest to applying, and gives one reason for each of the others.
+fn unmatched_policies_card(mut policies: Vec<SimulatedPolicy>) -> impl IntoView {
+    let mut rest = Vec::new();
+    if policies.len() > MAX_EXPLAINED_POLICIES {
+        policies.sort_by_key(|policy| policy.why.because.iter().filter(|reason| !reason.holds).count());
+        rest = policies.split_off(MAX_EXPLAINED_POLICIES);
+    }
+    let items = policies.into_iter().map(|policy| view! { <UnmatchedPolicy policy /> }).collect_view();
+    let rest = (!rest.is_empty()).then(|| {
+        let summary = t!(simulator.more_not_applying, count = rest.len());
+        let lines = rest.into_iter().map(unmatched_policy_line).collect_view();
+        view! { <div class="policy"><Disclosure summary><ul class="grid gap-1 text-sm">{lines}</ul></Disclosure></div> }
+    });
+    view! { <Card title=t!(simulator.not_applying_title) flush=true>{items} {rest}</Card> }
 }
 
 fn reviews_card(reviews: Vec<ReceivedReview>) -> impl IntoView {

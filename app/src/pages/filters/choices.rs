@@ -1,7 +1,7 @@
 //! The members and resources that filter selects offer.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use governance::policy::{Place, Scope};
 use governance::reporting::target_history::TargetHistory;
@@ -19,6 +19,9 @@ use crate::moment::Moment;
 
 /// Deleted previews pile up. A link or a name still finds the older ones.
 const MAX_DELETED_ENVIRONMENTS: usize = 100;
+
+/// With more environments than this, a form doesn't list them all.
+pub const MAX_LISTED_ENVIRONMENTS: usize = 200;
 
 /// An organization's members, service accounts and resources, as options for filters.
 pub struct FilterChoices {
@@ -125,16 +128,30 @@ impl FilterChoices {
 
     /// Returns the resources as options in the format of [`ResourceFilter`]. `selected` is always among them.
     ///
-    /// The values use IDs, as links from events do, so that renaming a slug doesn't break URLs.
+    /// The values use IDs, as links from events do, so that renaming a slug doesn't break URLs. Of very many
+    /// environments, only those of the selected one's project are listed.
     pub fn resources(&self, selected: &str) -> Vec<Choice> {
+        let unlisted = self.unlisted_environments(selected);
         let of_scope = |scope: Scope| {
-            let choices = self.of_scope(scope).into_iter();
+            let choices = self.of_scope(scope).into_iter().filter(|choice| !unlisted.contains(&choice.value));
             choices.map(move |choice| Choice { value: format!("{scope}:{}", choice.value), ..choice })
         };
         with_selected(
             selected,
             [Scope::Project, Scope::Environment, Scope::Cluster].into_iter().flat_map(of_scope).collect(),
         )
+    }
+
+    fn unlisted_environments(&self, selected: &str) -> BTreeSet<String> {
+        if self.projects.iter().map(|project| project.environments.len()).sum::<usize>() <= MAX_LISTED_ENVIRONMENTS {
+            return BTreeSet::new();
+        }
+        let selected = ResourceFilter::parse(selected).and_then(|resource| resource.name_or_id.parse().ok());
+        let is_selected = |project: &&ProjectView| {
+            Some(project.id) == selected || project.environments.iter().any(|one| Some(one.id) == selected)
+        };
+        let others = self.projects.iter().filter(|project| !is_selected(project));
+        others.flat_map(|project| &project.environments).map(|one| one.id.to_string()).collect()
     }
 }
 

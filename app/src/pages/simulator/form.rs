@@ -1,5 +1,6 @@
 //! The simulator's form. It submits with GET and works without JavaScript.
 
+use crate::components::datalist::{Suggestion, datalist};
 use crate::components::people::PeopleList;
 use crate::kit::Card;
 use crate::kit::CheckboxGroup;
@@ -17,6 +18,7 @@ use words::view;
 
 use super::input::{ROUTINE, SimulatorInput};
 use crate::kit::{Button, Choice, Disclosure, Field, FormRow, Glyph, Select, TextInput, Variant};
+use crate::pages::filters::{MAX_LISTED_ENVIRONMENTS, environment_name_choices};
 use crate::pages::requests::fields;
 
 /// The data for the form's pickers.
@@ -31,18 +33,30 @@ pub struct SimulatorChoices {
 /// The form for the request to simulate and its reviews.
 #[component]
 pub fn SimulatorForm(
-    input: SimulatorInput,
+    mut input: SimulatorInput,
     choices: SimulatorChoices,
     /// Error messages by field name.
     errors: BTreeMap<String, String>,
 ) -> impl IntoView {
     let SimulatorChoices { people, projects, clusters, zone } = choices;
     let error = |field: &str| errors.get(field).cloned();
-    let (environments, projects) = (fields::environment_choices(&projects), fields::project_choices(&projects));
+    let environment_error = error("target.environment").or_else(|| error("target"));
+    let environments = fields::environment_choices(&projects);
+    let (environment, project_hint) = if environments.len() <= MAX_LISTED_ENVIRONMENTS {
+        let selected = input.environment.clone();
+        let field = view! {
+            <Field name="environment" label=t!(simulator.environment_label) error=environment_error>
+                <Select choices=environments selected blank=t!(simulator.no_environment) />
+            </Field>
+        };
+        (field.into_any(), t!(simulator.project_hint))
+    } else {
+        (environment_name_field(&mut input, &projects, environment_error), "")
+    };
+    let projects = fields::project_choices(&projects);
     let clusters = fields::cluster_choices(&clusters);
     let [actor_error, action_error, project_error, cluster_error, time_error, reason_error] =
         ["actor", "action", "target.project", "target.cluster", "at", "reason"].map(error);
-    let environment_error = error("target.environment").or_else(|| error("target"));
     let rows = review_rows(&input, &errors).collect_view();
     let dangers = Danger::ALL.map(|danger| Choice::new(danger.into_str(), danger.title()));
     let kinds: Vec<_> = std::iter::once(Choice::new(ROUTINE, t!(simulator.routine))).chain(dangers).collect();
@@ -60,11 +74,9 @@ pub fn SimulatorForm(
                     <Field name="action" label=t!(simulator.action_label) required=true error=action_error>
                         <Select choices=fields::all_action_choices() selected=input.action blank=t!(simulator.choose_action) />
                     </Field>
-                    <Field name="environment" label=t!(simulator.environment_label) error=environment_error>
-                        <Select choices=environments selected=input.environment blank=t!(simulator.no_environment) />
-                    </Field>
+                    {environment}
                     <FormRow>
-                        <Field name="project" label=t!(simulator.project_label) error=project_error hint=t!(simulator.project_hint)>
+                        <Field name="project" label=t!(simulator.project_label) error=project_error hint=project_hint>
                             <Select choices=projects selected=input.project blank=t!(simulator.no_project) />
                         </Field>
                         <Field name="cluster" label=t!(simulator.cluster_label) error=cluster_error hint=t!(simulator.cluster_hint)>
@@ -93,6 +105,28 @@ pub fn SimulatorForm(
             </div>
         </form>
     }
+}
+
+/// Takes an environment's name within its project, because there are too many environments to list.
+fn environment_name_field(input: &mut SimulatorInput, projects: &[ProjectView], error: Option<String>) -> AnyView {
+    let mut value = input.environment.clone();
+    for project in projects {
+        if let Some(environment) = project.environments.iter().find(|one| one.id.to_string() == input.environment) {
+            (input.project, value) = (project.slug.clone(), environment.name.clone());
+        }
+    }
+    let names = environment_name_choices(projects, &[]);
+    let names = names
+        .iter()
+        .take(MAX_LISTED_ENVIRONMENTS)
+        .map(|name| Suggestion { text: &name.value, ..Suggestion::default() });
+    view! {
+        {datalist("environment-names", names)}
+        <Field name="environment" label=t!(simulator.environment_label) error hint=t!(simulator.environment_name_hint)>
+            <TextInput value autocomplete="off" attr:list="environment-names" />
+        </Field>
+    }
+    .into_any()
 }
 
 fn option_fields(options: OptionsBody, errors: &BTreeMap<String, String>) -> AnyView {

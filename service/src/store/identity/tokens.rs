@@ -155,6 +155,20 @@ pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<Token>, E
     query.all(&**tx).await?.into_iter().map(from_row).collect()
 }
 
+/// Like [`list`], for up to `limit` tokens that are older than `before`.
+pub async fn list_before(
+    tx: &Tx,
+    organization: OrganizationId,
+    before: Option<TokenId>,
+    limit: u64,
+) -> Result<Vec<Token>, Error> {
+    let query = tokens::Entity::find()
+        .filter(tokens::Column::OrganizationId.eq(organization.0))
+        .filter(sea_orm::Condition::all().add_option(before.map(|id| tokens::Column::Id.lt(id.0))))
+        .order_by_desc(tokens::Column::Id);
+    query.limit(limit).all(&**tx).await?.into_iter().map(from_row).collect()
+}
+
 pub(in crate::store) async fn load_unrevoked_ids(
     tx: &Tx,
     organization: OrganizationId,

@@ -39,7 +39,7 @@ fn viewer_link(href: String, class: &'static str, label: &'static str, is_curren
     }
 }
 
-/// Renders a line number as a link to its line. It isn't a tab stop, because a page would have a thousand of them.
+/// Renders a line number as a link to its line. It isn't a tab stop, because a page would have hundreds of them.
 /// Keyboard users can use the toolbar's "go to line" field.
 fn line_number_link(id: Option<String>, number: Option<usize>) -> Option<impl IntoView> {
     let id = id?;

@@ -12,7 +12,7 @@ use crate::components::payload::{
 use crate::components::requests::access::is_access;
 use crate::components::requests::bound_inputs::BoundInputsCard;
 use crate::components::requests::commits::commit_list;
-use crate::components::requests::policy_changes::PolicyChangesCard;
+use crate::components::requests::policy_changes::PolicyChangesInParts;
 use crate::components::requests::source::source_links;
 use crate::kit::Disclosure;
 
@@ -33,12 +33,13 @@ pub(super) fn render(data: &mut RequestPageData) -> AnyView {
     let base_key = format!("base {base:?} {commit_base:?} {}", request.state.is_final());
     let since = data.changes_since_earlier.take().map(|diff| view! { <ResubmissionCard diff /> });
     let options = Some(data.viewer_options.clone());
+    let (part, page) = (data.changes_part, data.viewer_options.page().to_owned());
     let detail = &mut data.overview.detail;
     let earlier = detail.earlier.take().map(|earlier| earlier.bound);
     view! {
         <div id="changes" class="card zone" data-live=base_key>
             {summary}
-            <PolicyChangesCard changes=std::mem::take(&mut detail.changes) />
+            <PolicyChangesInParts changes=std::mem::take(&mut detail.changes) part page />
             <RequestedSession request payload=detail.payload.take() />
             <BoundInputsCard bound=std::mem::take(&mut detail.bound) earlier options />
             {since}

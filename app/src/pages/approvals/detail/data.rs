@@ -11,7 +11,8 @@ use service::notifications;
 use service::requests::{self, RequestOverview};
 
 use super::super::sidebar::InboxSidebar;
-use crate::components::payload::{RenderedPayload, RenderedResubmissionDiff, ViewerOptions, render_cached};
+use crate::components::payload::{RenderCache, RenderedPayload, RenderedResubmissionDiff, ViewerOptions};
+use crate::components::requests::policy_changes::CHANGES_PART;
 use crate::moment::Moment;
 use crate::onboarding::open_invitations;
 use crate::session::{AvailableFactors, caller, step_up_factors, system, viewer};
@@ -28,6 +29,8 @@ pub(super) struct RequestPageData {
     pub moment: Moment,
     pub payload: Option<RenderedPayload>,
     pub viewer_options: ViewerOptions,
+    /// The one-based part of the changes to policies.
+    pub changes_part: usize,
     /// The differences from the earlier request that this one follows, if any.
     pub changes_since_earlier: Option<RenderedResubmissionDiff>,
     pub sidebar: InboxSidebar,
@@ -71,10 +74,11 @@ pub(super) async fn load_request(id: RequestId) -> Result<RequestPageData, AppEr
     let (own, since) = (read(""), read("since-"));
     let (own, since) = (own.clone().preserving_options_of(&since), since.preserving_options_of(&own));
     let viewer_options = own.clone();
+    let changes_part = page::query(CHANGES_PART).and_then(|part| part.parse().ok()).unwrap_or(1);
     let memory = std::mem::take(&mut overview.memory);
-    let is_large = memory.is_large();
+    let cache = RenderCache { cache: memory.is_large().then(|| system.payload_cache.clone()), request: id };
     let work = move || {
-        let rendered = render_payloads(&mut overview, own, since, is_large);
+        let rendered = render_payloads(&mut overview, own, since, &cache);
         (overview, rendered)
     };
     let (overview, (payload, changes_since_earlier)) = memory.run(work).await?;
@@ -88,6 +92,7 @@ pub(super) async fn load_request(id: RequestId) -> Result<RequestPageData, AppEr
         moment: Moment::load().await?,
         payload,
         viewer_options,
+        changes_part,
         changes_since_earlier,
         sidebar,
         step_up,
@@ -101,7 +106,7 @@ fn render_payloads(
     overview: &mut RequestOverview,
     options: ViewerOptions,
     since_options: ViewerOptions,
-    is_large: bool,
+    cache: &RenderCache,
 ) -> (Option<RenderedPayload>, Option<RenderedResubmissionDiff>) {
     let detail = &mut overview.detail;
     let hides_earlier_secrets = !overview.can_reveal_earlier_secrets
@@ -114,15 +119,15 @@ fn render_payloads(
         detail.earlier.take_if(|earlier| overview.is_earlier_restricted || !has_same_type(earlier.payload.clone()));
     }
     let since =
-        RenderedResubmissionDiff::from_detail(detail, since_options.allowing_secrets(!hides_earlier_secrets), is_large);
+        RenderedResubmissionDiff::from_detail(detail, since_options.allowing_secrets(!hides_earlier_secrets), cache);
 
     let compared = overview.base_payload.take().and_then(|base| detail.payload.clone()?.after(base));
-    let base = compared.as_ref().and(overview.context.comparison.as_ref()).map(|comparison| comparison.base.number);
+    let base = compared.as_ref().and(overview.context.comparison.as_ref()).map(|comparison| &comparison.base);
     let options = options.allowing_secrets(base.is_none() || overview.can_reveal_base_secrets);
-    let render =
-        |payload| render_cached(is_large, options.with_base(base), |options| RenderedPayload::new(payload, options));
+    let options = options.with_base(base.map(|base| base.number));
+    let render = |payload| cache.payload(payload, base.map(|base| base.id), options);
     let payload = compared.as_ref().or(detail.payload.as_ref()).map(render);
-    if is_large && detail.request.action != Action::BreakGlassInitiate {
+    if cache.cache.is_some() && detail.request.action != Action::BreakGlassInitiate {
         (detail.payload, detail.earlier) = (None, None);
     }
     (payload, since)

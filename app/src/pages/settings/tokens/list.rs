@@ -1,23 +1,29 @@
 //! `/settings/tokens`: the list of API tokens.
 
 use governance::Permission;
+use governance::wire::Page;
 use governance::wire::directory::TokenView;
 use leptos::prelude::*;
+use service::page::PageRequest;
 use service::tokens;
 use words::view;
 
 use crate::components::settings::{ROTATE_LABELS, SettingsFrame, SettingsSection, TokenRow};
-use crate::kit::{Card, Column, EmptyState, ErrorSummary, Glyph, LinkButton, Table, Variant};
+use crate::kit::{Card, Column, EmptyState, ErrorSummary, Glyph, LinkButton, Pagination, Table, Variant};
 use crate::moment::Moment;
+use crate::pages::link::link;
 use crate::pages::settings::require_permission;
 use crate::pages::settings::token_secret::{NewTokenSecret, TokenSecretCard};
 use crate::server_functions::tokens::{RevokeToken, RotateToken};
 use crate::session::{Viewer, system};
 use crate::{AppError, form, page};
 
+const PATH: &str = "/settings/tokens";
+
 struct TokensPageData {
     viewer: Viewer,
-    tokens: Vec<TokenView>,
+    tokens: Page<TokenView>,
+    is_first_page: bool,
     new_secret: Option<NewTokenSecret>,
     moment: Moment,
 }
@@ -30,13 +36,19 @@ pub fn TokensPage() -> impl IntoView {
 
 async fn load() -> Result<TokensPageData, AppError> {
     let (system, viewer) = (system()?, require_permission(Permission::TokensManage).await?);
-    let tokens = tokens::list(&system, &viewer.caller).await?;
+    let wanted = PageRequest { after: page::query("after"), limit: None };
+    let tokens = tokens::list(&system, &viewer.caller, &wanted).await?;
     let made = NewTokenSecret::load(&viewer, None).await?;
-    Ok(TokensPageData { viewer, tokens, new_secret: made, moment: Moment::load().await? })
+    let is_first_page = wanted.after.is_none();
+    Ok(TokensPageData { viewer, tokens, is_first_page, new_secret: made, moment: Moment::load().await? })
 }
 
 fn render(data: TokensPageData) -> impl IntoView {
-    let TokensPageData { viewer, tokens, new_secret: made, moment } = data;
+    let TokensPageData { viewer, tokens: Page { items: tokens, next }, is_first_page, new_secret: made, moment } = data;
+    let (newest, older) =
+        ((!is_first_page).then(|| PATH.to_owned()), next.map(|next| link(PATH, &[("after", Some(&next))])));
+    let pages = (newest.is_some() || older.is_some())
+        .then(|| view! { <div class="card-footer"><Pagination newest older /></div> });
     let new = || {
         view! { <LinkButton href="/settings/tokens/new" variant=Variant::Primary icon=Glyph::Plus>{t!(tokens.new)}</LinkButton> }
     };
@@ -71,7 +83,7 @@ fn render(data: TokensPageData) -> impl IntoView {
             {made.map(|made| view! { <TokenSecretCard token=made /> })}
             <ErrorSummary title=t!(tokens.not_revoked) errors={form::state_for::<RevokeToken>().problems(&[])} />
             <ErrorSummary title=t!(tokens.not_rotated) errors={form::state_for::<RotateToken>().problems(&ROTATE_LABELS)} />
-            <Card flush=true>{list}</Card>
+            <Card flush=true>{list} {pages}</Card>
         </SettingsFrame>
     }
 }

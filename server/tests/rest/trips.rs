@@ -79,7 +79,7 @@ async fn release_makes_at_most_70_trips_to_postgresql() {
         assert!((5..=limit).contains(&sent.len()), "{call} makes {} trips: {sent:#?}", sent.len());
         for table in ["organizations", "requests"] {
             let is_update =
-                |sql: &&String| sql.starts_with(&format!("UPDATE \"{table}\"")) && !sql.contains("SET \"wake_at\"");
+                |sql: &&String| sql.contains(&format!("UPDATE \"{table}\"")) && !sql.contains("SET \"wake_at\"");
             assert!(sent.iter().filter(is_update).count() <= 1, "{call} writes {table} twice: {sent:#?}");
         }
     }

@@ -130,6 +130,20 @@ async fn pool_recovers_when_all_its_connections_fall_silent() {
 }
 
 #[tokio::test]
+async fn connection_that_fell_silent_since_its_last_use_is_given_up_early() {
+    let Some((world, cast)) = postgres_world().await else { return };
+    let relay = Relay::start(&world.database, b"never sent").await;
+    let store = Store::connect(&relay.url).await.unwrap();
+    let system = System::new(store, Arc::new(world.clock.clone()), "https://countersign.example/");
+    add_team(&system, &cast.di, "before").await.unwrap();
+    relay.silence.send_replace(());
+
+    // The limit of a statement on a silent connection is 30 s here.
+    let write = add_team_at_last(&system, &cast.di, "after");
+    tokio::time::timeout(std::time::Duration::from_secs(28), write).await.unwrap();
+}
+
+#[tokio::test]
 async fn claim_whose_answer_was_lost_is_not_granted_twice() {
     let Some((world, cast)) = postgres_world().await else { return };
     let request = crate::database::live::deploy(&world.system, &cast.el).await;

@@ -280,7 +280,7 @@ impl Store {
             writer.close_by_ref().await?;
         }
         if let Some(postgres) = &self.postgres {
-            postgres.checked.return_all();
+            postgres.checked.pause();
         } else {
             // Wait until all connections are idle. Only the last one to close removes the write-ahead log, and if two
             // close at the same time, neither counts as the last.

@@ -139,7 +139,7 @@ impl PostgresPool {
 
     /// Takes a connection, on which each statement commits by itself.
     pub(in crate::store) async fn acquire(&self) -> Result<PostgresConnection, DbErr> {
-        let acquired = self.checked.take_or(self.pool.acquire()).await;
+        let acquired = self.checked.acquire(&self.pool).await;
         let code = acquired.as_ref().err().and_then(|error| error.as_database_error()?.code());
         self.is_login_refused
             .store(code.is_some_and(|code| code.starts_with(outage::LOGIN_REFUSED)), Ordering::Relaxed);
@@ -277,8 +277,9 @@ impl Checkout {
     ) -> Result<T, DbErr> {
         let closed = || DbErr::Query(runtime_error(io::Error::from(io::ErrorKind::NotConnected).into()));
         let checked = self.connection.as_mut().ok_or_else(closed)?;
+        let limit = checked.next_limit(pool.limits.silence());
         self.unanswered += 1;
-        let result = within(pool.limits.silence(), send(checked.connection.as_deref_mut().ok_or_else(closed)?)).await;
+        let result = within(limit, send(checked.connection.as_deref_mut().ok_or_else(closed)?)).await;
         if let Err(sqlx::Error::Io(_)) = result {
             self.connection = None;
         }
@@ -287,7 +288,7 @@ impl Checkout {
         match &result {
             Ok(_) => self.unanswered -= 1,
             // The others lead to the same server.
-            Err(error) if Outage::from_db_error(error) == Some(Outage::Unreachable) => pool.checked.return_all(),
+            Err(error) if Outage::from_db_error(error) == Some(Outage::Unreachable) => pool.checked.pause(),
             Err(_) => {}
         }
         result
@@ -327,7 +328,7 @@ impl Checkout {
     /// Keeps the connection for the next caller, if it can be used as it is.
     fn offer(&mut self, pool: &PostgresPool) {
         if !self.is_in_transaction && self.unanswered == 0 {
-            self.connection = self.connection.take().and_then(|connection| pool.checked.keep(connection));
+            self.connection = self.connection.take().and_then(|connection| pool.checked.keep(connection, &pool.pool));
         }
     }
 

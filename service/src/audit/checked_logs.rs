@@ -15,7 +15,7 @@ use std::sync::{Arc, Mutex};
 /// The limit on the memory of all logs.
 const MAX_BYTES: usize = 64 << 20;
 /// A log with more requests wouldn't fit, so it isn't even read in the way that keeps all their texts.
-const MAX_REQUESTS: u64 = 80_000;
+const MAX_REQUESTS: u64 = 50_000;
 /// After this time, a view verifies the whole log again.
 const MAX_AGE: TimeDelta = TimeDelta::hours(1);
 

@@ -3,6 +3,7 @@
 use super::AuditFilter;
 use super::checked_logs::{CachedLog, LogBasis, WholeVerification};
 use super::export::{Export, Format, begin_as};
+use super::verification::run_round;
 use crate::blocking::blocking;
 use crate::store::audit;
 use crate::store::organization::facts;
@@ -82,9 +83,13 @@ async fn build(
             report
         }
     };
-    // A download can find a fault in the part that pages no longer read.
+    // A download can find a fault in the part that pages no longer read. Once it's recorded, every process knows.
     if !report.is_log_intact() {
         system.checked_logs.remove(caller.organization);
+        let progress = audit::load_progress(&system.store.read().await?, caller.organization).await?;
+        if progress.fault.is_none() {
+            run_round(system, caller.organization, u64::MAX, None).await?;
+        }
     }
 
     let file_stem = export.file_name.trim_end_matches(".jsonl").replacen("audit", "report", 1);

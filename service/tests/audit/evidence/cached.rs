@@ -80,10 +80,11 @@ async fn fault_in_the_cached_part_shows_once_anything_has_found_it() {
         let (world, cast) = viewed_world().await;
         let change = "UPDATE events SET subject = 'changed' WHERE organization_id = ACME AND sequence = 2";
         run_sql(&tampering_connection(&world).await, &[change]).await;
+        let other = another_process(&world).await;
         if is_found_by_download {
-            assert!(!audit::report(&world.system, &cast.di, Selection::default()).await.unwrap().report.is_ok());
+            assert!(!audit::report(&other, &cast.di, Selection::default()).await.unwrap().report.is_ok());
         } else {
-            audit::verify(&another_process(&world).await, &cast.di).await.unwrap();
+            audit::verify(&other, &cast.di).await.unwrap();
         }
 
         for _ in 0..2 {

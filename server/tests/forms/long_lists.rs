@@ -35,7 +35,7 @@ async fn change_that_weakens_comes_first_among_many() {
     let owner = acme.owner().await.main();
     owner.open(&format!("/approvals/{}", pending["request"].as_str().unwrap())).await;
     let changes = owner.card("Changes to policies");
-    changes.assert_contains("can weaken protection");
+    changes.assert_contains("changes, in 2 parts. At least");
     changes.assert_contains("Changes 1 to 25 of");
     changes.find("li").nth(0).assert_contains("Zulu");
     changes.follow("Next changes").await;

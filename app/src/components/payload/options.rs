@@ -2,6 +2,8 @@
 
 use std::str::FromStr;
 
+use super::parts::{MAX_ROWS_PER_PART, MAX_ROWS_PER_SECOND_PAYLOAD};
+
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum PayloadLayout {
     /// A unified diff, or just the payload if there is nothing to compare it with.
@@ -113,6 +115,10 @@ impl ViewerOptions {
     #[must_use]
     pub fn with_extra_params(self, params: Vec<(String, String)>) -> Self {
         Self { extra_params: params, ..self }
+    }
+
+    pub(super) const fn max_rows(&self) -> usize {
+        if self.prefix.is_empty() { MAX_ROWS_PER_PART } else { MAX_ROWS_PER_SECOND_PAYLOAD }
     }
 
     pub fn page(&self) -> &str {

@@ -8,6 +8,8 @@ use reader::Row;
 pub const MAX_PIECE_BYTES: usize = 2_048;
 /// A row takes about 400 bytes of HTML, and a page should stay below 300 KB.
 pub const MAX_ROWS_PER_PART: usize = 400;
+/// For a further payload on the same page.
+pub const MAX_ROWS_PER_SECOND_PAYLOAD: usize = 100;
 pub const MAX_BYTES_PER_PART: usize = 32 * 1024;
 
 /// Returns the number of pieces that a line of this length is split into, at least one.
@@ -55,14 +57,14 @@ pub struct PartBoundaries {
 
 impl PartBoundaries {
     /// Groups lines into parts. There is always at least one part.
-    pub fn from_line_sizes(sizes: impl Iterator<Item = LineSize>) -> Self {
+    pub fn from_line_sizes(sizes: impl Iterator<Item = LineSize>, max_rows: usize) -> Self {
         let mut starts = vec![RowPosition { line: 0, piece: 0 }];
         let (mut rows, mut bytes, mut lines) = (0, 0, 0);
         for (line, size) in sizes.enumerate() {
             let pieces = piece_count(size.longest_side_bytes);
             let bytes_per_piece = size.total_bytes.div_ceil(pieces);
             for piece in 0..pieces {
-                if rows > 0 && (rows == MAX_ROWS_PER_PART || bytes + bytes_per_piece > MAX_BYTES_PER_PART) {
+                if rows > 0 && (rows == max_rows || bytes + bytes_per_piece > MAX_BYTES_PER_PART) {
                     starts.push(RowPosition { line, piece });
                     (rows, bytes) = (0, 0);
                 }
@@ -107,7 +109,7 @@ mod tests {
     use super::*;
 
     fn parts(lines: &[&str]) -> PartBoundaries {
-        PartBoundaries::from_line_sizes(lines.iter().map(|line| LineSize::from_text(line)))
+        PartBoundaries::from_line_sizes(lines.iter().map(|line| LineSize::from_text(line)), MAX_ROWS_PER_PART)
     }
 
     fn all_rows(lines: &[&str]) -> Vec<Vec<RowPosition>> {

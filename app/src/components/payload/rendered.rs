@@ -324,7 +324,10 @@ impl RenderedPayload {
         let text = text.strip_suffix('\n').unwrap_or(text);
         let lines = text.split('\n').flat_map(|line| line.strip_suffix('\r').unwrap_or(line).split('\r'));
         let lines: Vec<&str> = lines.collect();
-        let parts = PartBoundaries::from_line_sizes(lines.iter().map(|line| LineSize::from_text(line)));
+        let parts = PartBoundaries::from_line_sizes(
+            lines.iter().map(|line| LineSize::from_text(line)),
+            self.options.max_rows(),
+        );
         let target = self.options.line.map(|place| place.line - 1).filter(|line| *line < lines.len());
         let part = self.select_part(&parts, target);
         let rows = parts.rows(part, |line| piece_count(lines[line].len()));
@@ -388,7 +391,7 @@ impl RenderedPayload {
         };
         let none = LineSize { longest_side_bytes: 0, total_bytes: 0 };
         let weight = |index: usize| row_of(index).map_or(none, |row| LineSize::from_row(&rows.row(row)));
-        let parts = PartBoundaries::from_line_sizes((0..displayed.len()).map(weight));
+        let parts = PartBoundaries::from_line_sizes((0..displayed.len()).map(weight), self.options.max_rows());
         let entry = target.and_then(|target| (0..displayed.len()).find(|index| row_of(*index) == Some(target)));
         let part = self.select_part(&parts, entry);
         let mut renderer = DiffRowRenderer::new(&self.options, target_line, secrets);

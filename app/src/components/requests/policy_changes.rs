@@ -1,7 +1,7 @@
 //! Shows approvers the effect of a requested policy change.
 
 use governance::authoring::analysis::Change;
-use governance::authoring::policy_file::Planned;
+use governance::authoring::policy_file::{Planned, Verb};
 use leptos::prelude::*;
 use words::view;
 
@@ -31,7 +31,7 @@ pub fn PolicyChangesCard(
 }
 
 /// Like [`PolicyChangesCard`], but shows only one part of many changes. Those that can weaken protection then come first,
-/// so that none is overlooked.
+/// followed by unrated changes of what exists, so that none is overlooked.
 #[component]
 pub fn PolicyChangesInParts(
     mut changes: Vec<Planned>,
@@ -45,13 +45,20 @@ pub fn PolicyChangesInParts(
         return view! { <PolicyChangesCard changes /> }.into_any();
     }
     let can_weaken = |change: &Planned| change.effect.is_some_and(Change::can_weaken);
-    changes.sort_by_key(|change| !can_weaken(change));
+    let is_unrated = |change: &Planned| {
+        let adds = matches!(change.change, Verb::Create | Verb::Bind | Verb::CreateAction | Verb::CreateSchedule);
+        change.effect.is_none() && !adds
+    };
+    changes.sort_by_key(|change| (!can_weaken(change), !is_unrated(change)));
     let weakening = changes.partition_point(can_weaken);
 
     let part = part.clamp(1, parts);
     let range = (part - 1) * MAX_CHANGES_PER_PART..total.min(part * MAX_CHANGES_PER_PART);
     let summary = t!(request.policy_changes_part, first = range.start + 1, last = range.end, total);
-    let description = (weakening > 0).then(|| t!(request.policy_changes_weakening, count = weakening));
+    let mut description = t!(request.policy_changes_total, total, parts);
+    if weakening > 0 {
+        description = format!("{description} {}", t!(request.policy_changes_weakening, count = weakening));
+    }
     let items = changes.drain(range).map(change_item).collect_view();
     let link = |part: usize, label: &'static str| {
         let href = format!("{page}?{CHANGES_PART}={part}#changes");
@@ -60,7 +67,7 @@ pub fn PolicyChangesInParts(
     let previous = (part > 1).then(|| link(part - 1, t!(request.previous_changes)));
     let next = (part < parts).then(|| link(part + 1, t!(request.next_changes)));
     view! {
-        <Card title=t!(request.policy_changes_title) description=description.unwrap_or_default()>
+        <Card title=t!(request.policy_changes_title) description>
             <ul class="grid gap-5">{items}</ul>
             <nav class="pagination mt-5" aria-label=t!(request.policy_changes_title)>
                 <p>{summary}</p>

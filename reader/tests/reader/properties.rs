@@ -230,7 +230,7 @@ proptest! {
 
 #[test]
 fn kept_reading_has_the_secrets_that_a_new_search_finds() {
-    let broken = "kind: Secret\ndata:\n  token: {{ .Values.token }}x\n  other: c2VjcmV0MTIz\n  - [".to_owned();
+    let broken = "kind: Secret\ndata:\n  token: {{ .Values.token }}x\n  other: aHVudGVyMg==\n  - [".to_owned();
     let texts = Vec::from_iter(SAMPLES.iter().map(|path| fixture(path)).chain([broken, "replicas: 2\n".to_owned()]));
     let mut with_secrets = 0;
     for media_type in [YAML, JSON, SQL, DIFF, TEXT, "text/x-sh"] {

@@ -6,15 +6,23 @@ use anyhow::{Context, Result, bail};
 use std::collections::BTreeMap;
 
 const PAGES: &str = include_str!("../../../../app/src/routes.rs");
+const ROUTER: &str = include_str!("../../../../server/src/router.rs");
 
 /// Routes with a secret are left out, too, because their links work only once.
 const NOT_TIMED: &[&str] = &[
     // It's shown only once.
     "/account/recovery-codes",
+    // These never end, or need a provider for single sign-on or a packaged server.
+    "/live",
+    "/login/with/{provider}",
+    "/login/callback",
+    "/download/{name}",
     // These need a key for tokens, a trusted pipeline or a receiver of webhooks.
     "/settings/actions/:key/credentials",
     "/settings/service-accounts/:id/credentials",
     "/api/v1/issuer",
+    "/issuers/{id}/.well-known/openid-configuration",
+    "/issuers/{id}/jwks.json",
     "/settings/service-accounts/:id/pipelines/:pipeline",
     "/settings/webhooks/:id/deliveries/:delivery",
     "/api/v1/webhook-deliveries/{id}",
@@ -42,13 +50,17 @@ const WITH_QUERY: [&str; 11] = [
 /// Returns each route with a path for it in this company.
 pub async fn find(demo: &Demo, company: &mut Company) -> Result<Vec<(String, String)>> {
     let pages = PAGES.split("path!(\"").skip(1).filter_map(|rest| Some(rest.split_once('"')?.0.to_owned()));
+    let others = ROUTER
+        .split(".route(\"")
+        .skip(1)
+        .filter_map(|rest| Some(rest.lines().next()?.split_once("\", get(")?.0.to_owned()));
     let openapi = crate::client::json_of(&company.client.get("/api/openapi.json", None).await?)?;
     let operations = openapi["paths"].as_object().context("the API's description has no paths")?;
     let rest =
         operations.iter().filter(|(_, methods)| methods.get("get").is_some()).map(|(path, _)| format!("/api/v1{path}"));
 
     let examples = examples(demo, company).await?;
-    let routes = pages.chain(rest).chain(WITH_QUERY.map(str::to_owned));
+    let routes = pages.chain(others).chain(rest).chain(WITH_QUERY.map(str::to_owned));
     let timed = routes.filter(|route| !route.contains("secret") && !NOT_TIMED.contains(&route.as_str()));
     timed.map(|route| Ok((route.clone(), fill_in(&route, &examples)?))).collect()
 }

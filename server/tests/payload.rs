@@ -178,6 +178,17 @@ async fn every_view_of_a_long_payload_stays_small() {
     expect_small_pages("text/plain", 15_000, |line| format!("Line {line} is a value of {line}\n"), &queries).await;
 }
 
+#[tokio::test]
+async fn comparison_in_which_every_line_changes_stays_small() {
+    let site = site().await;
+    let owner = site.owner().await;
+    let text = |version: u32| String::from_iter((0..1_000).map(|number| format!("key-{number}: value-{version}\n")));
+    let request = open_request(&site, &owner, text_payload("application/yaml", &text(2), Some(&text(1)))).await;
+    let page = site.signed_in("di@example.com").await.get(&format!("/approvals/{}?part=2", request.id)).await;
+    page.assert_text_contains("Rows 201 to 400 of 1,000");
+    assert!(page.as_bytes().len() < 300_000, "{} bytes", page.as_bytes().len());
+}
+
 /// Submits the form that opens a request. `payload` must already be URL-encoded.
 async fn submit(browser: &TestServer, accept: &str, payload: &str) -> TestResponse {
     let others = "action=release.deploy&target.project=api&target.environment=production&reason=Fix";

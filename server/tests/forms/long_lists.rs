@@ -21,6 +21,11 @@ async fn tokens_have_pages() {
     owner.assert_lacks("Job 5.");
     owner.follow("Newest").await;
     owner.assert_contains("Job 54.");
+
+    for after in ["junk", "00000000-0000-7000-8000-000000000000"] {
+        owner.open(&format!("/settings/tokens?after={after}")).await;
+        owner.assert_contains("Job 54.");
+    }
 }
 
 #[tokio::test]

@@ -28,16 +28,19 @@ pub fn piece_range(line: &str, index: usize) -> Range<usize> {
 pub struct LineSize {
     pub longest_side_bytes: usize,
     pub total_bytes: usize,
+    /// Whether it has an old and a new line that differ, which take two rows.
+    pub is_replaced: bool,
 }
 
 impl LineSize {
     pub fn from_text(text: &str) -> Self {
-        Self { longest_side_bytes: text.len(), total_bytes: text.len() }
+        Self { longest_side_bytes: text.len(), total_bytes: text.len(), is_replaced: false }
     }
 
     pub fn from_row(row: &Row<'_>) -> Self {
         let lengths = || row.sides().map(|side| side.text.len());
-        Self { longest_side_bytes: lengths().max().unwrap_or(0), total_bytes: lengths().sum() }
+        let is_replaced = matches!(row, Row::Changed(Some(_), Some(_)));
+        Self { longest_side_bytes: lengths().max().unwrap_or(0), total_bytes: lengths().sum(), is_replaced }
     }
 }
 
@@ -64,11 +67,11 @@ impl PartBoundaries {
             let pieces = piece_count(size.longest_side_bytes);
             let bytes_per_piece = size.total_bytes.div_ceil(pieces);
             for piece in 0..pieces {
-                if rows > 0 && (rows == max_rows || bytes + bytes_per_piece > MAX_BYTES_PER_PART) {
+                if rows > 0 && (rows >= max_rows || bytes + bytes_per_piece > MAX_BYTES_PER_PART) {
                     starts.push(RowPosition { line, piece });
                     (rows, bytes) = (0, 0);
                 }
-                rows += 1;
+                rows += 1 + usize::from(size.is_replaced);
                 bytes += bytes_per_piece;
             }
             lines = line + 1;

@@ -389,7 +389,7 @@ impl RenderedPayload {
             DiffEntry::Row(row) | DiffEntry::Folded(row) => Some(row),
             DiffEntry::Gap { .. } => None,
         };
-        let none = LineSize { longest_side_bytes: 0, total_bytes: 0 };
+        let none = LineSize::from_text("");
         let weight = |index: usize| row_of(index).map_or(none, |row| LineSize::from_row(&rows.row(row)));
         let parts = PartBoundaries::from_line_sizes((0..displayed.len()).map(weight), self.options.max_rows());
         let entry = target.and_then(|target| (0..displayed.len()).find(|index| row_of(*index) == Some(target)));

@@ -1,5 +1,7 @@
 //! The result of a policy simulation.
 
+use std::cmp::Reverse;
+
 use governance::gate::Gate;
 use governance::request::{StateName, Verdict};
 use governance::wire::simulations::{ReceivedReview, SimulatedPolicy, SimulationView};
@@ -79,7 +81,8 @@ fn matched_policies_card(policies: Vec<SimulatedPolicy>) -> impl IntoView {
 fn unmatched_policies_card(mut policies: Vec<SimulatedPolicy>) -> impl IntoView {
     let mut rest = Vec::new();
     if policies.len() > MAX_EXPLAINED_POLICIES {
-        policies.sort_by_key(|policy| policy.why.because.iter().filter(|reason| !reason.holds).count());
+        // The action and the target come before the conditions.
+        policies.sort_by_key(|policy| Reverse(policy.why.because.iter().take_while(|reason| reason.holds).count()));
         rest = policies.split_off(MAX_EXPLAINED_POLICIES);
     }
     let items = policies.into_iter().map(|policy| view! { <UnmatchedPolicy policy /> }).collect_view();

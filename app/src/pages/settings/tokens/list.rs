@@ -1,6 +1,7 @@
 //! `/settings/tokens`: the list of API tokens.
 
 use governance::Permission;
+use governance::ids::TokenId;
 use governance::wire::Page;
 use governance::wire::directory::TokenView;
 use leptos::prelude::*;
@@ -36,8 +37,13 @@ pub fn TokensPage() -> impl IntoView {
 
 async fn load() -> Result<TokensPageData, AppError> {
     let (system, viewer) = (system()?, require_permission(Permission::TokensManage).await?);
-    let wanted = PageRequest { after: page::query("after"), limit: None };
-    let tokens = tokens::list(&system, &viewer.caller, &wanted).await?;
+    let after = page::query("after").filter(|id| id.parse::<TokenId>().is_ok());
+    let mut wanted = PageRequest { after, limit: None };
+    let mut tokens = tokens::list(&system, &viewer.caller, &wanted).await?;
+    // A link to a page that doesn't exist leads to the first.
+    if tokens.items.is_empty() && wanted.after.take().is_some() {
+        tokens = tokens::list(&system, &viewer.caller, &wanted).await?;
+    }
     let made = NewTokenSecret::load(&viewer, None).await?;
     let is_first_page = wanted.after.is_none();
     Ok(TokensPageData { viewer, tokens, is_first_page, new_secret: made, moment: Moment::load().await? })

@@ -61,7 +61,8 @@ pub async fn changes(company: &mut Company, round: usize, timings: &mut Timings)
 
     let session = json!({ "reason": "Checkout is down", "actions": ["release.deploy"], "scope": { "projects": ["checkout"] },
         "minutes": 30, "understood": true });
-    let session = id_of(&send("start break-glass", Method::POST, "break-glass-sessions", session).await?)?;
+    let started = json_of(&send("start break-glass", Method::POST, "break-glass-sessions", session).await?)?;
+    let session = started["session"]["id"].as_str().context("break-glass didn't start")?;
     let path = format!("break-glass-sessions/{session}/revocation");
     send("end break-glass", Method::POST, &path, json!({ "reason": "Checkout is back" })).await?;
     Ok(())

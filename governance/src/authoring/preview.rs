@@ -2,7 +2,7 @@
 
 use crate::evaluation::{FeasibilityOutlook, blocked_requesters, suggest_approvers};
 use crate::gate::BindingPools;
-use crate::ids::TemplateId;
+use crate::ids::{MemberId, TemplateId};
 use crate::organization::action::Actions;
 use crate::organization::people::{Member, Permission, Roster};
 use crate::policy::approvers::EligibilityReason;
@@ -11,7 +11,7 @@ use crate::policy::next_days::{LocalTime, clock_changes, next_days};
 use crate::policy::week::{Week, WeekLine};
 use crate::policy::{Policy, PolicyBody, Template, TimeMatch};
 use crate::support::fields::FieldErrors;
-use crate::support::list::{abridge, join_with_conjunction};
+use crate::support::list::abridge;
 use crate::support::names::sort_key;
 use crate::timing::zone::Tz;
 use crate::{Scope, Timestamp};
@@ -21,6 +21,9 @@ use uuid::Uuid;
 
 /// The number of days that the preview looks ahead.
 const PREVIEW_DAYS: u32 = 7;
+
+/// The editor's page carries the preview, so it can't name everyone in a large organization.
+const MAX_NAMED_APPROVERS: usize = 200;
 
 /// The preview of a policy form, with the validation errors that prevent saving it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -81,8 +84,10 @@ pub struct Preview {
     /// The whole policy in one sentence.
     pub sentence: String,
     pub when: SchedulePreview,
-    /// The members who can approve now, grouped by the reason they're eligible.
-    pub approvers: Vec<ApproverGroup>,
+    /// The names of the first members who can approve now, in alphabetical order.
+    pub approvers: Vec<String>,
+    /// The number of all who can.
+    pub approver_count: usize,
     /// The reasons why the current members can't satisfy the policy. Empty if they can.
     pub infeasible: Vec<String>,
     /// Sentences that name the members whose requests no one could approve.
@@ -112,15 +117,6 @@ pub struct SchedulePreview {
     pub spans: Vec<(String, String)>,
     /// Descriptions of the daylight saving changes in the coming days.
     pub changes: Vec<String>,
-}
-
-/// Members who are eligible to approve for the same reason.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ApproverGroup {
-    /// The reason, such as "member of SRE".
-    pub ground: String,
-    /// The members' names, in alphabetical order.
-    pub names: Vec<String>,
 }
 
 impl Preview {
@@ -154,13 +150,11 @@ impl Preview {
         let count_requesters =
             || roster.members().filter(|member| roster.has_permission(member.id, Permission::RequestsOpen)).count();
         let in_vain_for_all = !in_vain.is_empty() && blocked_requesters(&policy, roster).len() == count_requesters();
-        let (approvers, supply) = match pools.only() {
-            Some(pool) => {
-                let eligible = Vec::from_iter(pool.eligible(&policy));
-                (group_approvers(&eligible, pool.roster()), describe_supply(&policy, &eligible, pool.roster()))
-            }
-            None => (group_approvers_by_place(&policy, pools), describe_smallest_supply(&policy, pools)),
+        let supply = match pools.only() {
+            Some(pool) => describe_supply(&policy, &Vec::from_iter(pool.eligible(&policy)), pool.roster()),
+            None => describe_smallest_supply(&policy, pools),
         };
+        let approvers = approver_names(&policy, pools);
         Self {
             sentence: template.sentence_in_place(
                 place,
@@ -170,7 +164,8 @@ impl Preview {
                 organization_zone,
             ),
             when: SchedulePreview::new(template, organization_zone, clocks, now),
-            approvers,
+            approver_count: approvers.len(),
+            approvers: approvers.into_iter().take(MAX_NAMED_APPROVERS).map(str::to_owned).collect(),
             infeasible,
             in_vain,
             in_vain_for_all,
@@ -183,11 +178,6 @@ impl Preview {
         let policy = unsaved_policy(template);
         let found = pools.only().and_then(|pool| suggest_approvers(&[&policy], &BTreeSet::new(), None, pool.roster()));
         Self { smallest: found.map(|finish| finish.describe()).filter(|text| !text.is_empty()), ..self }
-    }
-
-    /// Returns the number of members who can approve.
-    pub fn count(&self) -> usize {
-        self.approvers.iter().map(|group| group.names.len()).sum()
     }
 }
 
@@ -232,22 +222,13 @@ fn describe_supply(policy: &Policy, eligible: &[(&Member, EligibilityReason)], r
     t!(policy.supply, count = eligible.len(), teams = teams.collect::<String>())
 }
 
-/// Groups all eligible approvers by the reason they're eligible, smallest group first.
-fn group_approvers(eligible: &[(&Member, EligibilityReason)], roster: &Roster) -> Vec<ApproverGroup> {
-    let mut groups: Vec<(EligibilityReason, ApproverGroup)> = Vec::new();
-    for (member, ground) in eligible {
-        match groups.iter_mut().find(|(known, _)| known == ground) {
-            Some((_, group)) => group.names.push(member.name.clone()),
-            None => groups
-                .push((*ground, ApproverGroup { ground: ground.describe(roster), names: vec![member.name.clone()] })),
-        }
-    }
-    let mut groups: Vec<ApproverGroup> = groups.into_iter().map(|(_, group)| group).collect();
-    for group in &mut groups {
-        group.names.sort_by_cached_key(|name| sort_key(name));
-    }
-    groups.sort_by_key(|group| group.names.len());
-    groups
+/// Returns the name of everyone who can approve in some place, in alphabetical order.
+fn approver_names<'a>(policy: &'a Policy, pools: &'a BindingPools) -> Vec<&'a str> {
+    let eligible = pools.pools().flat_map(|pool| pool.eligible(policy));
+    let by_id: BTreeMap<MemberId, &str> = eligible.map(|(member, _)| (member.id, member.name.as_str())).collect();
+    let mut names = Vec::from_iter(by_id.into_values());
+    names.sort_by_cached_key(|name| sort_key(name));
+    names
 }
 
 fn describe_smallest_supply(policy: &Policy, pools: &BindingPools) -> String {
@@ -260,59 +241,4 @@ fn describe_smallest_supply(policy: &Policy, pools: &BindingPools) -> String {
         return t!(grants.same_supply, count);
     }
     t!(grants.supply, count, places = abridge(places.into_iter().cloned()))
-}
-
-/// Groups the people who approve in the same places, so that each is listed once.
-fn group_approvers_by_place(policy: &Policy, pools: &BindingPools) -> Vec<ApproverGroup> {
-    let mut pools_by_member = BTreeMap::<_, Vec<usize>>::new();
-    for (index, pool) in pools.pools().enumerate() {
-        for (member, _) in pool.eligible(policy) {
-            pools_by_member.entry((sort_key(&member.name), member.id, &member.name)).or_default().push(index);
-        }
-    }
-    let mut names_by_pools = BTreeMap::<Vec<usize>, Vec<String>>::new();
-    for ((.., name), indexes) in pools_by_member {
-        names_by_pools.entry(indexes).or_default().push(name.clone());
-    }
-    let mut names_by_places = BTreeMap::<BTreeSet<&String>, Vec<String>>::new();
-    for (indexes, names) in names_by_pools {
-        let places = indexes.iter().flat_map(|index| &pools.groups[*index].places).collect();
-        names_by_places.entry(places).or_default().extend(names);
-    }
-    let places = describe_apart(&Vec::from_iter(names_by_places.keys()));
-    let group = |(places, mut names): (String, Vec<String>)| {
-        names.sort_by_cached_key(|name| sort_key(name));
-        ApproverGroup { ground: t!(grants.approves_in, places), names }
-    };
-    places.into_iter().zip(names_by_places.into_values()).map(group).collect()
-}
-
-/// Abridges each set of places, so that no two read alike. The places that set it apart come first.
-fn describe_apart(sets: &[&BTreeSet<&String>]) -> Vec<String> {
-    let mut frequency = BTreeMap::<&String, usize>::new();
-    for place in sets.iter().copied().flatten() {
-        *frequency.entry(place).or_default() += 1;
-    }
-    let mut texts = Vec::new();
-    for set in sets {
-        let mut places = Vec::from_iter(set.iter().copied());
-        places.sort_by_cached_key(|place| frequency[place]);
-        let names = places.into_iter().cloned();
-        let short = abridge(names.clone());
-        let is_taken = texts.contains(&short);
-        texts.push(if is_taken { join_with_conjunction(&Vec::from_iter(names), t!(policy.and)) } else { short });
-    }
-    texts
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn groups_of_places_lead_with_their_difference() {
-        let places = ["api", "checkout", "eu-1", "ledger", "search"].map(str::to_owned);
-        let with = |own: usize| BTreeSet::from_iter(places[..3].iter().chain([&places[own]]));
-        assert_eq!(describe_apart(&[&with(3), &with(4)]), ["ledger, api and 2 more", "search, api and 2 more"]);
-    }
 }

@@ -20,7 +20,7 @@ fn preview(body: &PolicyBody) -> Preview {
 }
 
 #[test]
-fn preview_lists_the_approvers_and_why_each_is_eligible() {
+fn preview_lists_the_approvers_by_name() {
     let named = PolicyBody {
         approvers: Some(ApproversBody {
             teams: vec!["SRE".into()],
@@ -30,12 +30,8 @@ fn preview_lists_the_approvers_and_why_each_is_eligible() {
         quorum: QuorumBody { min_approvals: 2, ..QuorumBody::default() },
         ..production_gate_body()
     };
-    let groups: Vec<_> =
-        preview(&named).approvers.into_iter().map(|group| (group.ground, group.names.join(", "))).collect();
-    assert_eq!(
-        groups,
-        [("named by the policy".into(), "Di".into()), ("member of SRE".into(), String::from("Ana, Bo"))]
-    );
+    let found = preview(&named);
+    assert_eq!((found.approvers.join(", ").as_str(), found.approver_count), ("Ana, Bo, Di", 3));
 }
 
 #[test]
@@ -130,7 +126,7 @@ fn a_team_that_is_created_with_the_policy_has_its_creator_as_first_member() {
         let approvers = Some(ApproversBody { teams: vec![team.to_owned()], ..ApproversBody::default() });
         let body = PolicyBody { approvers, quorum: QuorumBody::default(), ..production_gate_body() };
         let draft = Draft::new(body, vec!["on-call".to_owned(), "sre".to_owned()]);
-        facts.to_editor_data().summarize(&draft).preview.preview.unwrap().approvers.remove(0).names
+        facts.to_editor_data().summarize(&draft).preview.preview.unwrap().approvers
     };
     assert_eq!(approvers_in("on-call"), ["Ana"]);
     assert_eq!(approvers_in("sre"), ["Ana", "Bo"], "SRE is there already");

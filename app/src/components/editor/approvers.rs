@@ -1,14 +1,11 @@
 //! Previews who can approve under a policy, and whether its quorum can be met.
 
-use governance::authoring::preview::ApproverGroup;
-use governance::support::names::sort_key;
 use leptos::prelude::*;
 use words::view;
 
 use crate::kit::{Glyph, Icon, Notice, Tone};
 
 const MAX_VISIBLE_NAMES: usize = 5;
-const MAX_COLLAPSED_NAMES: usize = 200;
 
 /// Shows whether the quorum can be met: the number of approvers, the requesters for whom it can't be
 /// met, or the reasons why it can never be met.
@@ -61,17 +58,15 @@ pub(super) fn QuorumFeasibility(
 
 /// Names the first people who can approve. The others open in the same line.
 #[component]
-pub(super) fn ApproverNames(groups: Vec<ApproverGroup>) -> impl IntoView {
-    let mut names = Vec::from_iter(groups.into_iter().flat_map(|group| group.names));
+pub(super) fn ApproverNames(mut names: Vec<String>, total: usize) -> impl IntoView {
     if names.is_empty() {
         return view! { <p>{t!(preview.no_one)}</p> }.into_any();
     }
-    names.sort_by_cached_key(|name| sort_key(name));
 
-    let mut others = names.split_off(names.len().min(MAX_VISIBLE_NAMES));
+    let unnamed = total - names.len();
+    let others = names.split_off(names.len().min(MAX_VISIBLE_NAMES));
     let more = (!others.is_empty()).then(|| {
-        let summary = t!(preview.more_people, count = others.len());
-        let unnamed = others.split_off(others.len().min(MAX_COLLAPSED_NAMES)).len();
+        let summary = t!(preview.more_people, count = others.len() + unnamed);
         let unnamed = (unnamed > 0).then(|| t!(preview.more_unnamed, count = unnamed));
         view! { " " <details class="more-names"><summary>{summary}</summary>{others.join(", ")}{unnamed}</details> }
     });

@@ -104,8 +104,10 @@ fn schedule_cards(preview: Signal<EditorPreview>) -> impl IntoView {
 fn approvers_card(preview: Signal<EditorPreview>) -> impl IntoView {
     let content = move || {
         let found = preview.with(|preview| preview.draft.preview.clone())?;
-        let count = t!(preview.approver_count, count = found.count());
-        Some(view! { <p class="text-sm text-muted">{count}</p> <ApproverNames groups=found.approvers /> })
+        let count = t!(preview.approver_count, count = found.approver_count);
+        Some(
+            view! { <p class="text-sm text-muted">{count}</p> <ApproverNames names=found.approvers total=found.approver_count /> },
+        )
     };
     view! { <Card title=t!(preview.approvers_title)><div class="grid gap-1.5">{content}</div></Card> }
 }

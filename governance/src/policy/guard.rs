@@ -304,9 +304,19 @@ fn redirects_promotion(policy: &Policy, target: &Target, before: &Resources, aft
 
 /// Returns the targets whose enclosing resources, environment name or labels change. Most targets are unaffected.
 fn changed_targets<'a>(before: &'a Resources, after: &'a Resources) -> impl Iterator<Item = Target> + 'a {
+    let is_changed = |target: &Target| TargetAttributes::new(target, before) != TargetAttributes::new(target, after);
+    let remaining = before.environments().filter(|environment| after.environment(environment.id).is_some());
+    let environments =
+        BTreeSet::from_iter(remaining.map(Target::for_environment).filter(is_changed).map(|one| one.environment));
+    let clusters = before.clusters().map(|cluster| Place::Cluster(cluster.id).target(before));
+    let clusters = BTreeSet::from_iter(clusters.filter(is_changed).map(|one| one.cluster));
+
+    // There can be thousands of combined targets, and each changes only if its environment or its cluster does.
+    let can_change =
+        move |target: &Target| environments.contains(&target.environment) || clusters.contains(&target.cluster);
     let stays = |target: &Target| target.environment.is_none_or(|id| after.environment(id).is_some());
-    let all = guardable_targets(before).chain(unhosted_environment_targets(before)).filter(stays);
-    all.filter(|target| TargetAttributes::new(target, before) != TargetAttributes::new(target, after))
+    let all = guardable_targets(before).chain(unhosted_environment_targets(before));
+    all.filter(can_change).filter(stays).filter(is_changed)
 }
 
 /// Returns the targets of the given kind that contain or are inside `target`, which a request could name instead.

@@ -59,11 +59,12 @@ impl<'a> ExampleBuilder<'a> {
         required: Option<MemberId>,
     ) -> Option<MemberId> {
         let roster = &self.facts.roster;
-        let can_request =
-            |member: &&Member| roster.can_request(member.id, cell.action) && !approvals.contains(&member.id);
-        required.or_else(|| {
+        let first_by_name = |(action, approvals): &(Action, BTreeSet<MemberId>)| {
+            let can_request =
+                |member: &&Member| roster.can_request(member.id, *action) && !approvals.contains(&member.id);
             roster.members().filter(can_request).min_by_key(|member| (&member.name, member.id)).map(|m| m.id)
-        })
+        };
+        required.or_else(|| roster.caches().recent.get_or_compute((cell.action, approvals.clone()), first_by_name))
     }
 
     /// Builds the example. `old` and `new` describe the outcome under each version.

@@ -32,6 +32,7 @@ use crate::organization::people::Roster;
 use crate::policy::approvers::eligible;
 use crate::policy::{Approval, Policy};
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 type MemberIdSet = BTreeSet<MemberId>;
 
@@ -39,16 +40,27 @@ type MemberIdSet = BTreeSet<MemberId>;
 #[derive(Clone, Debug)]
 pub(super) struct PreparedPolicy<'a> {
     policy: &'a Policy,
-    eligible: MemberIdSet,
+    eligible: Arc<MemberIdSet>,
     /// A small set of approvers that satisfies the policy. `None` if the policy is unsatisfiable.
     pub(super) smallest_approvers: Option<MemberIdSet>,
 }
 
 impl<'a> PreparedPolicy<'a> {
     pub(super) fn new(policy: &'a Policy, roster: &Roster, budget: &SearchBudget) -> Self {
-        let eligible: MemberIdSet = eligible(policy, None, roster).map(|(member, _)| member.id).collect();
-        let easiest = smallest_within(&[policy], &BTreeSet::new(), &eligible, None, roster, budget);
-        Self { policy, eligible, smallest_approvers: easiest.map(|found| found.members) }
+        let search = |budget: &SearchBudget| {
+            let eligible: MemberIdSet = eligible(policy, None, roster).map(|(member, _)| member.id).collect();
+            let easiest = smallest_within(&[policy], &BTreeSet::new(), &eligible, None, roster, budget);
+            (Arc::new(eligible), easiest.map(|found| found.members))
+        };
+
+        // Many policies ask for the same approvals. A cached search costs its steps again, so that no later result
+        // depends on what was cached.
+        let question = (policy.template.approvers.clone(), policy.template.quorum.clone(), budget.is_exhausted());
+        let ((eligible, smallest_approvers), steps) = roster.caches().recent.get_or_compute(question, |_| {
+            if budget.is_exhausted() { (search(budget), 0) } else { SearchBudget::measure(search) }
+        });
+        budget.consume(steps);
+        Self { policy, eligible, smallest_approvers }
     }
 
     fn forbids_self_approval(&self) -> bool {

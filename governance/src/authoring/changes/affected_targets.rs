@@ -23,7 +23,7 @@ impl ChangeSet {
         let protectors = Protectors::new(facts);
         let mut places: BTreeSet<Place> =
             self.changes.iter().flat_map(|change| change.affected_places(facts)).collect();
-        let mut affected: BTreeSet<Target> = places.iter().flat_map(|place| targets_within(place, resources)).collect();
+        let mut affected = targets_within(&places, resources);
 
         for change in &self.changes {
             if let Change::Resource(change) = change {
@@ -170,22 +170,18 @@ impl Change {
     }
 }
 
-/// Returns the environments within a bound resource, or the resource itself if it has none. The organization also has
+/// Returns the environments within each bound resource, or the resource itself if it has none. The organization also has
 /// the clusters that no environment stands for.
-fn targets_within(place: &Place, resources: &Resources) -> Vec<Target> {
-    let environments = resources.environments().map(Target::for_environment);
-    let mut within: Vec<Target> = environments.filter(|target| place.contains_target(target, resources)).collect();
-    if within.is_empty() {
-        within.push(match *place {
-            Place::Project(id) => Target { project: Some(id), ..Target::ORGANIZATION },
-            Place::Cluster(id) => Target { cluster: Some(id), ..Target::ORGANIZATION },
-            Place::Organization | Place::Environment(_) => Target::ORGANIZATION,
-        });
-    }
-    if *place == Place::Organization {
-        let hosts: BTreeSet<_> = resources.environments().filter_map(|environment| environment.cluster).collect();
-        let others = resources.clusters().filter(|cluster| !hosts.contains(&cluster.id));
-        within.extend(others.map(|cluster| Target { cluster: Some(cluster.id), ..Target::ORGANIZATION }));
+fn targets_within(places: &BTreeSet<Place>, resources: &Resources) -> BTreeSet<Target> {
+    let mut within = BTreeSet::from_iter(Place::environments_in(places, resources).map(Target::for_environment));
+    let occupied = BTreeSet::from_iter(within.iter().flat_map(|target| Place::for_target(target, resources)));
+    within.extend(places.difference(&occupied).map(|place| match place {
+        Place::Environment(_) => Target::ORGANIZATION,
+        _ => place.target(resources),
+    }));
+    if places.contains(&Place::Organization) {
+        let clusters = resources.clusters().map(|cluster| Place::Cluster(cluster.id));
+        within.extend(clusters.filter(|place| !occupied.contains(place)).map(|place| place.target(resources)));
     }
     within
 }

@@ -14,7 +14,7 @@ use crate::organization::people::Roster;
 use crate::organization::resources::Target;
 use crate::policy::clocks::ZoneDatabase;
 use crate::policy::next_days::{Span, next_days};
-use crate::policy::{Change, ChangeSet, Conditions, Policy, PolicySet};
+use crate::policy::{Change, ChangeSet, Conditions, Policy, PolicySet, Template};
 use crate::timing::zone::Tz;
 
 /// The number of days to check. Eight days cover every hour of the week, whatever the current time is.
@@ -30,8 +30,7 @@ pub enum LockoutAudience {
     Program,
 }
 
-/// Returns the new lockouts that the policies `after` would cause. Scans all members for each changed policy that
-/// protects policy changes or break-glass.
+/// Returns the new lockouts that the policies `after` would cause.
 pub fn lockout(before: &Facts, after: &PolicySet, audience: LockoutAudience, now: Timestamp) -> Impact {
     let facts_after = Facts { policies: after.clone().with_current_guards(&before.roster).into(), ..before.clone() };
     let mut policies: Vec<PolicyImpact> = Vec::new();
@@ -78,9 +77,8 @@ impl<'a> LockingPolicy<'a> {
         if !changes && !break_glass {
             return None;
         }
-        let pool = ApproverSupply::new(policy, &facts.roster);
         let missing =
-            |action, gated: bool| if gated { unapprovable_reasons(&pool, action, &facts.roster) } else { None };
+            |action, gated: bool| if gated { unapprovable_reasons(policy, action, &facts.roster) } else { None };
         let (change, start) =
             (missing(Action::EnvironmentPolicyUpdate, changes), missing(Action::BreakGlassInitiate, break_glass));
         let (changes, break_glass) = (change.is_some(), start.is_some());
@@ -150,17 +148,22 @@ fn has_total_lockout(facts: &Facts, now: Timestamp) -> bool {
 
 /// Explains why no one's request for the action could be approved. Returns `None` if someone's could, or if no one can
 /// request the action.
-fn unapprovable_reasons(pool: &ApproverSupply<'_>, action: Action, roster: &Roster) -> Option<Vec<String>> {
-    let requesters = roster.members().map(|member| member.id).filter(|id| roster.can_request(*id, action));
-    let mut first = None;
-    for requester in requesters {
-        let missing = pool.reasons(Some(requester));
-        if missing.is_empty() {
-            return None;
+fn unapprovable_reasons(policy: &Policy, action: Action, roster: &Roster) -> Option<Vec<String>> {
+    let Template { approvers, quorum, requester_can_approve, .. } = &policy.template;
+    let question = (approvers.clone(), quorum.clone(), *requester_can_approve, action);
+    roster.caches().recent.get_or_compute(question, |_| {
+        let pool = ApproverSupply::new(policy, roster);
+        let requesters = roster.members().map(|member| member.id).filter(|id| roster.can_request(*id, action));
+        let mut first = None;
+        for requester in requesters {
+            let missing = pool.reasons(Some(requester));
+            if missing.is_empty() {
+                return None;
+            }
+            first.get_or_insert(missing);
         }
-        first.get_or_insert(missing);
-    }
-    first
+        first
+    })
 }
 
 /// Whether the policy applies to changes of itself.

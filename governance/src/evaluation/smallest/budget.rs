@@ -20,6 +20,13 @@ impl SearchBudget {
         self.0.set(self.0.get().saturating_sub(steps));
     }
 
+    /// Runs `search` with a default budget of its own. Returns its result, and the steps that it took.
+    pub(crate) fn measure<T>(search: impl FnOnce(&Self) -> T) -> (T, usize) {
+        let budget = Self::default();
+        let found = search(&budget);
+        (found, DEFAULT_SEARCH_STEPS - budget.0.get())
+    }
+
     pub fn is_exhausted(&self) -> bool {
         self.0.get() == 0
     }

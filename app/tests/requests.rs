@@ -26,8 +26,8 @@ use governance::wire::Ref;
 use governance::wire::delegations::Absence;
 use governance::wire::events::EventView;
 use governance::wire::requests::{
-    RequestContext, RequestProgress, RequestRef, RequestView, RequestWithContext, UncountedApproval, UpcomingView,
-    Viewer,
+    PolicyProgress, RequestContext, RequestProgress, RequestRef, RequestView, RequestWithContext, UncountedApproval,
+    UpcomingView, Viewer,
 };
 use governance::{Gate, Payload, Request, Violation};
 use leptos::prelude::*;
@@ -151,6 +151,19 @@ fn policy_card_shows_why_it_applies_its_progress_and_approvers() {
     let request = request_view_for(ANA, &[BO]);
     let card = html(|| view! { <PolicyList policies=request.policies observed=request.observed pending=true /> });
     insta::assert_snapshot!(card);
+}
+
+#[test]
+fn policy_card_of_many_explains_those_that_wait_and_names_all() {
+    let waiting = request_view_for(ANA, &[BO]).policies.remove(0);
+    let numbered =
+        |number| PolicyProgress { name: format!("Gate {number}."), satisfied: number < 39, ..waiting.clone() };
+    let card =
+        html(|| view! { <PolicyList policies={(0..40).map(numbered).collect()} observed=Vec::new() pending=true /> });
+
+    let (explained, named) = card.split_once("25 more policies").unwrap();
+    assert!(explained.find("Gate 39.").unwrap() < explained.find("Gate 0.").unwrap(), "{card}");
+    assert_eq!([explained, named].map(|part| part.matches(">Gate ").count()), [15, 25]);
 }
 
 #[test]

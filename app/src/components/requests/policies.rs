@@ -20,10 +20,13 @@ use crate::kit::{Badge, Glyph, Icon, Tone, VisuallyHidden};
 /// Approvers beyond this number are shown only as a count, such as "and 4 more".
 const MAX_LISTED_NAMES: usize = 6;
 
+/// A change to a whole policy file can need hundreds of policies. Those beyond this number are only named.
+const MAX_EXPLAINED_POLICIES: usize = 15;
+
 /// Lists the enforced policies, followed by the policies in observe mode.
 #[component]
 pub fn PolicyList(
-    policies: Vec<PolicyProgress>,
+    mut policies: Vec<PolicyProgress>,
     /// Policies in observe mode, which would have required approval if they were enforced.
     observed: Vec<PolicyProgress>,
     /// The violations with which those would have refused the request instead.
@@ -41,11 +44,32 @@ pub fn PolicyList(
     if policies.is_empty() && observed.is_empty() {
         return view! { <p>{t!(request.no_policy_text)}</p> }.into_any();
     }
+    let others = (policies.len() > MAX_EXPLAINED_POLICIES).then(|| {
+        policies.sort_by_key(|policy| (policy.satisfied, !policy.eligible.is_empty()));
+        other_policies(&policies.split_off(MAX_EXPLAINED_POLICIES))
+    });
     let enforced =
         policies.into_iter().map(|policy| view! { <EnforcedPolicy policy pending bypassed /> }).collect_view();
     let observed = observed.iter().map(|policy| observed_policy(policy, &refusals)).collect_view();
     let finish = finish.map(|finish| view! { <div class="policy"><SuggestedApproversLine finish /></div> });
-    view! { <div>{finish} {enforced} {observed}</div> }.into_any()
+    view! { <div>{finish} {enforced} {others} {observed}</div> }.into_any()
+}
+
+fn other_policies(policies: &[PolicyProgress]) -> AnyView {
+    let line = |policy: &PolicyProgress| {
+        let (done, total) = approval_counts(policy);
+        let progress =
+            if policy.satisfied { t!(request.policy_satisfied).to_owned() } else { t!(request.progress, done, total) };
+        let href = format!("/approval-policies/{}", policy.id);
+        view! { <li><a class="link" href=href>{reveal_hidden(&policy.name).0}</a>{format!(" · {progress}")}</li> }
+    };
+    view! {
+        <div class="policy">
+            <p class="font-medium">{t!(request.more_policies, count = policies.len())}</p>
+            <ul class="policy-why">{policies.iter().map(line).collect_view()}</ul>
+        </div>
+    }
+    .into_any()
 }
 
 /// Shows one enforced policy with its requirements and eligible approvers.

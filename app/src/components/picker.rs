@@ -14,6 +14,9 @@ use crate::kit::{CheckboxGroup, Choice, ChoiceLayout};
 /// With more options than this, a field is a searchable picker instead of checkboxes.
 pub const MAX_CHECKBOXES: usize = 12;
 
+/// With more members than this, a form has no checkbox or option for each.
+pub const MAX_LISTED_MEMBERS: usize = 200;
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PickerKind {
     Members,
@@ -129,7 +132,11 @@ pub struct PickerSuggestion {
 /// The `<datalist>` that is shared by all pickers of one kind.
 #[component]
 pub fn SuggestionList(kind: PickerKind, #[prop(into)] suggestions: Arc<[PickerSuggestion]>) -> impl IntoView {
-    let all = suggestions.iter().map(|one| Suggestion { text: &one.text, label: &one.label, value: Some(&one.value) });
+    let all = suggestions.iter().map(|PickerSuggestion { text, label, value }| Suggestion {
+        text,
+        label,
+        value: (value != text).then_some(value),
+    });
     datalist(kind.datalist_id(), all)
 }
 

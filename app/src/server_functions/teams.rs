@@ -7,6 +7,7 @@ use leptos::prelude::*;
 use service::Idempotency;
 use service::directory::teams;
 
+use super::policies::form::append_people;
 use crate::session::{caller, system};
 use crate::{AppError, form};
 
@@ -15,9 +16,12 @@ use crate::{AppError, form};
 pub async fn create_team(
     #[server(default)] name: String,
     #[server(default)] members: Vec<String>,
+    #[server(default)]
+    #[server(rename = "members.more")]
+    more_members: String,
     #[server(default)] once: String,
 ) -> Result<(), AppError> {
-    let body = TeamBody { name, members };
+    let body = TeamBody { name, members: append_people(members, &more_members) };
     let key = Idempotency::for_form(&once, "teams", &body)?;
     let team = teams::create(&system()?, &caller().await?, body, key.as_ref()).await?;
     form::redirect_with_notice("/settings/teams", &t!(teams.created, name = team.name));
@@ -31,9 +35,13 @@ pub async fn update_team(
     id: TeamId,
     #[server(default)] name: String,
     #[server(default)] members: Vec<String>,
+    #[server(default)]
+    #[server(rename = "members.more")]
+    more_members: String,
     #[server(default)] confirmed: Option<Digest>,
 ) -> Result<(), AppError> {
-    let team = teams::update(&system()?, &caller().await?, id, TeamBody { name, members }, confirmed).await?;
+    let body = TeamBody { name, members: append_people(members, &more_members) };
+    let team = teams::update(&system()?, &caller().await?, id, body, confirmed).await?;
     form::redirect_with_notice(&format!("/settings/teams/{id}"), &t!(teams.saved, name = team.name));
     Ok(())
 }

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::acme::{acme, merged, one_approval};
+use super::acme::{acme, deployment, merged, one_approval};
 
 #[tokio::test]
 async fn tokens_have_pages() {
@@ -76,4 +76,41 @@ async fn every_environment_and_policy_of_many_can_be_reached() {
     owner.assert_contains("api / staging");
     owner.assert_contains("3 more policies");
     assert_eq!(owner.find("a").containing("Other ").count(), 15);
+}
+
+#[tokio::test]
+async fn among_hundreds_of_members_a_person_is_typed() {
+    let acme = acme().await;
+    acme.protect_production(one_approval()).await;
+    for number in 0..201 {
+        acme.join(&format!("Colleague{number}")).await;
+    }
+    let page = acme.owner().await;
+    let owner = page.main();
+
+    owner.open("/settings/teams/new").await;
+    assert_eq!(owner.find("input[type=checkbox]").count(), 0);
+    owner.fill("Name", "Search");
+    owner.fill("Add members", "Colleague7, colleague200@acme.example, Colleague999");
+    owner.press("Create team").await;
+    owner.assert_contains("Colleague999");
+    owner.fill("Add members", "Colleague7, colleague200@acme.example");
+    owner.press("Create team").await;
+    owner.follow("Search").await;
+    owner.uncheck("Colleague7");
+    owner.fill("Add members", "Colleague8");
+    owner.press("Save team").await;
+    let team = &acme.rest.get("/teams").await["items"][0];
+    let names = Vec::from_iter(team["members"].as_array().unwrap().iter().map(|member| &member["name"]));
+    assert_eq!(names, ["Colleague200", "Colleague8"]);
+
+    let request = acme.rest.post("/requests", deployment()).await;
+    owner.open(&format!("/approvals/{}", request["id"].as_str().unwrap())).await;
+    owner.expand("Ask an approver");
+    owner.fill("Approver's name or email address", "Colleague999");
+    owner.press("Ask for approval").await;
+    owner.find("#approver-error").assert_contains("Colleague999");
+    owner.fill("Approver's name or email address", "colleague8@acme.example");
+    owner.press("Ask for approval").await;
+    page.assert_notice(&format!("You asked Colleague8 to review #{}.", request["number"]));
 }

@@ -1,5 +1,7 @@
 //! Form fields that are shared by the create and edit forms in the settings.
 
+use std::collections::BTreeSet;
+
 use governance::Permission;
 use governance::policy::production::{PRODUCTION, means_production};
 use governance::wire::Ref;
@@ -8,6 +10,7 @@ use leptos::prelude::*;
 use words::view;
 
 use super::{AliasesField, LabelsField, summarize_permissions};
+use crate::components::picker::{MAX_LISTED_MEMBERS, PickedItem, Picker, PickerKind, PickerSuggestion, SuggestionList};
 use crate::form::FormHandle;
 use crate::kit::{CheckboxGroup, Choice, ChoiceLayout, ChoiceSearch, Field, FormRow, Script, Select, TextInput};
 use crate::server_functions::environments::FROM_NAME;
@@ -20,29 +23,52 @@ pub fn TeamFields(
     /// All members. Deactivated members are offered only if they are already in the team.
     members: Vec<MemberView>,
 ) -> impl IntoView {
-    let choices = members
-        .into_iter()
-        .map(|member| (member.id.to_string(), member))
-        .filter(|(id, member)| member.active || stored.members.contains(id))
-        .map(|(id, member)| {
-            let hint = if member.active { member.email } else { t!(teams.deactivated_member, email = member.email) };
-            Choice::new(id, member.name).hint(hint)
-        })
-        .collect();
     let name = form.value("name", &stored.name);
+    let selected = form.values("members", &stored.members);
+    let offered = members.into_iter().filter(|member| member.active || stored.members.contains(&member.id.to_string()));
+    let offered = Vec::from_iter(offered);
+    let members = if offered.len() > MAX_LISTED_MEMBERS {
+        member_picker(form, offered, &selected)
+    } else {
+        member_checkboxes(form, offered, selected)
+    };
     view! {
         <Field name="name" label=t!(teams.name) required=true error=form.error("name")>
             <TextInput value=name />
         </Field>
-        <CheckboxGroup
-            name="members[]"
-            legend=t!(teams.members)
-            layout=ChoiceLayout::Scroll
-            choices
-            selected=form.values("members", &stored.members)
-            error=form.error("members")
-        />
+        {members}
     }
+}
+
+fn member_checkboxes(form: FormHandle, members: Vec<MemberView>, selected: Vec<String>) -> AnyView {
+    let choice = |member: MemberView| {
+        let hint = if member.active { member.email } else { t!(teams.deactivated_member, email = member.email) };
+        Choice::new(member.id.to_string(), member.name).hint(hint)
+    };
+    let choices = members.into_iter().map(choice).collect();
+    view! { <CheckboxGroup name="members[]" legend=t!(teams.members) layout=ChoiceLayout::Scroll choices selected error=form.error("members") /> }
+        .into_any()
+}
+
+/// A picked member is submitted by email address, because IDs would double the size of the suggestions.
+fn member_picker(form: FormHandle, members: Vec<MemberView>, values: &[String]) -> AnyView {
+    let values = BTreeSet::from_iter(values);
+    let (mut selected, mut suggestions) = (Vec::new(), Vec::new());
+    for MemberView { id, name, email, active, .. } in members {
+        let id = id.to_string();
+        if values.contains(&id) || values.contains(&email) {
+            let hint = if active { String::new() } else { t!(teams.deactivated_member, email) };
+            selected.push(PickedItem { value: id, label: name, hint });
+        } else {
+            suggestions.push(PickerSuggestion { text: email.clone(), label: name, value: email });
+        }
+    }
+    let kind = PickerKind::Members;
+    view! {
+        <Picker form name="members" legend=t!(teams.members) kind selected hint=t!(editor.pick_members_hint) />
+        <SuggestionList kind suggestions />
+    }
+    .into_any()
 }
 
 /// Fields for an org role's name and permissions.

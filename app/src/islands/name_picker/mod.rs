@@ -296,13 +296,15 @@ fn after_render(action: impl FnOnce() + 'static) {
     set_timeout(action, Duration::ZERO);
 }
 
-/// Reads options whose `value` is the text to match, with an optional display name and the form value in `data-value`.
+/// Reads options whose `value` is the text to match, with an optional display name. `data-value` has the form value, if
+/// that differs.
 fn read_datalist(id: &str) -> Vec<Suggestion> {
     let Some(list) = document().get_element_by_id(id) else { return Vec::new() };
     let suggestion = |option: Element| {
         let (text, name) = (attribute(&option, "value"), dom::text(&option).trim().to_owned());
+        let value = option.get_attribute("data-value").unwrap_or_else(|| text.clone());
         let (label, detail) = if name.is_empty() { (text, String::new()) } else { (name, text) };
-        Suggestion::new(attribute(&option, "data-value"), label, detail)
+        Suggestion::new(value, label, detail)
     };
     dom::find_all_in(&list, "option").into_iter().map(suggestion).collect()
 }

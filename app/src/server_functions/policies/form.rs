@@ -246,7 +246,7 @@ fn parse_promotion_rule(environments: &str, soak_minutes: &str) -> Option<Promot
 const INVALID_NUMBER: i64 = -1;
 
 /// Appends the people in `typed`, which can be pasted from an email client.
-fn append_people(mut list: Vec<String>, typed: &str) -> Vec<String> {
+pub fn append_people(mut list: Vec<String>, typed: &str) -> Vec<String> {
     list.extend(people::parse_people_list(typed));
     list
 }

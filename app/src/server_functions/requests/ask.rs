@@ -1,16 +1,18 @@
 //! Asks one chosen approver to decide.
 
-use governance::ids::{MemberId, RequestId};
+use governance::ids::RequestId;
 use leptos::prelude::*;
 
 use crate::AppError;
 
-/// Fails with 429 if that approver or too many others were asked recently.
+/// `approver` is an ID, a name or an email address. Fails with 429 if that approver or too many others were asked recently.
 #[server(endpoint = "requests/ask")]
-pub async fn ask_approver(request: RequestId, approver: MemberId) -> Result<(), AppError> {
+pub async fn ask_approver(request: RequestId, #[server(default)] approver: String) -> Result<(), AppError> {
     use crate::form;
     use crate::session::{caller, system};
-    let updated = match service::requests::ask(&system()?, &caller().await?, request, approver).await {
+    let (system, caller) = (system()?, caller().await?);
+    let approver = service::directory::members::find(&system, &caller, "approver", &approver).await?;
+    let updated = match service::requests::ask(&system, &caller, request, approver).await {
         Err(service::Error::Refused(governance::Refusal::TooSoon(wait))) => {
             let wait = governance::timing::time::length_in_words(wait);
             return Err(AppError::new(429, t!(release.asked_recently, wait)));

@@ -15,13 +15,10 @@ use uuid::Uuid;
 
 use super::super::scope::capital;
 use crate::actions;
-use crate::components::picker::PickerSuggestion;
+use crate::components::picker::{MAX_LISTED_MEMBERS, PickerSuggestion};
 use crate::kit::Choice;
 use crate::server_functions::policies::protected::CUSTOM_SELECTION;
 use crate::status::to_sentence;
-
-/// With more members than this, the page doesn't list them. The preview's island then fills the suggestions.
-const MAX_LISTED_MEMBERS: usize = 200;
 
 /// The organization's members, teams, roles, resources and actions, as options for the editor.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -30,7 +27,8 @@ pub struct PolicyEditorOptions {
     pub members: Arc<[Choice]>,
     /// Active members, suggested by email address.
     pub member_suggestions: Arc<[PickerSuggestion]>,
-    /// Takes the place of the two lists above, if there are too many members.
+    /// Takes the place of the two lists above, if there are too many members. The preview's island then fills the
+    /// suggestions.
     pub unlisted_members: Option<Roster>,
     /// Teams, with their ids as values.
     pub teams: Arc<[Choice]>,

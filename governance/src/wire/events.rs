@@ -175,7 +175,7 @@ impl EventView {
         self.evidence::<TargetNames>("loss")?.is_in_production().then_some(t!(evidence.loss_title))
     }
 
-    fn arranged_approvals(&self) -> Vec<ArrangedApproval> {
+    pub fn arranged_approvals(&self) -> Vec<ArrangedApproval> {
         self.evidence("arranged").unwrap_or_default()
     }
 

@@ -69,7 +69,8 @@ pub(crate) async fn find(
     if criteria.text.is_some() {
         return text::find(tx, organization, criteria, after, limit, roster).await;
     }
-    let search::EventRowPage { mut rows, next } = search::find(tx, organization, criteria, after, limit).await?;
+    let search::EventRowPage { mut rows, next } =
+        search::find::<events::Model>(tx, organization, criteria, after, limit).await?;
     if details == Details::Shortened {
         for row in &mut rows {
             if let Some(shorter) = shorten::without_changes(&row.happening) {

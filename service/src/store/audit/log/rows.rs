@@ -4,8 +4,81 @@
 use crate::Error;
 use crate::store::Tx;
 use crate::store::entities::events::{self, Column as C};
-use sea_orm::sea_query::SelectStatement;
+use governance::ids::{ClusterId, EnvironmentId, ProjectId};
+use governance::{Place, Timestamp};
+use sea_orm::sea_query::{Query, SelectStatement};
 use sea_orm::{ConnectionTrait, FromQueryResult, IdenStatic, QueryResult, TryGetable};
+use uuid::Uuid;
+
+/// A whole row, or a part of one, that a search can return.
+pub(super) trait EventRow: Sized + Send {
+    /// Runs a query for events, which must select all columns. The rows can come in any order.
+    fn read(tx: &Tx, query: SelectStatement) -> impl Future<Output = Result<Vec<Self>, Error>> + Send;
+    fn sequence(&self) -> i64;
+    fn at(&self) -> Timestamp;
+}
+
+impl EventRow for events::Model {
+    async fn read(tx: &Tx, query: SelectStatement) -> Result<Vec<Self>, Error> {
+        read(tx, &query).await
+    }
+
+    fn sequence(&self) -> i64 {
+        self.sequence
+    }
+
+    fn at(&self) -> Timestamp {
+        self.at
+    }
+}
+
+/// An event without its texts, which loads several times as fast.
+pub(super) struct EventStub {
+    pub id: Uuid,
+    pub sequence: i64,
+    pub at: Timestamp,
+    pub request_id: Option<Uuid>,
+    pub token_id: Option<Uuid>,
+    pub places: [Option<Place>; 3],
+    /// Changes whenever the texts do, because only an erasure rewrites them.
+    pub erased: Option<String>,
+}
+
+impl EventRow for EventStub {
+    async fn read(tx: &Tx, query: SelectStatement) -> Result<Vec<Self>, Error> {
+        let places = [C::ProjectId, C::EnvironmentId, C::ClusterId];
+        let mut stubs = Query::select();
+        stubs.columns([C::Id, C::Sequence, C::At, C::RequestId, C::TokenId]).columns(places).column(C::Erased);
+        let statement = tx.get_database_backend().build(stubs.from_subquery(query, "whole"));
+
+        // By position, because looking up each column's name would take most of the time.
+        let decode = |row: &QueryResult| {
+            let id = |position: usize| row.try_get_by_index::<Option<Uuid>>(position).ok().flatten();
+            Self {
+                id: id(0).unwrap_or_default(),
+                sequence: row.try_get_by_index(1).unwrap_or_default(),
+                at: row.try_get_by_index(2).unwrap_or_default(),
+                request_id: id(3),
+                token_id: id(4),
+                places: [
+                    id(5).map(|id| Place::Project(ProjectId(id))),
+                    id(6).map(|id| Place::Environment(EnvironmentId(id))),
+                    id(7).map(|id| Place::Cluster(ClusterId(id))),
+                ],
+                erased: row.try_get_by_index(8).unwrap_or_default(),
+            }
+        };
+        Ok(tx.query_all_raw(statement).await?.iter().map(decode).collect())
+    }
+
+    fn sequence(&self) -> i64 {
+        self.sequence
+    }
+
+    fn at(&self) -> Timestamp {
+        self.at
+    }
+}
 
 /// Runs a query for events. The query must select all columns.
 pub(super) async fn read(tx: &Tx, query: &SelectStatement) -> Result<Vec<events::Model>, Error> {

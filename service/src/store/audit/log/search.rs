@@ -14,6 +14,7 @@
 //! Text isn't matched here, but in `text.rs`. `service/benches/audit.rs` measures searches, and
 //! `service/tests/audit/plans.rs` checks their query plans in both databases.
 
+use super::rows::EventRow;
 use super::{Cursor, FurtherEvents};
 use crate::store::Tx;
 use crate::store::entities::events::{self, Column as C};
@@ -139,36 +140,38 @@ pub struct ScanBounds {
 }
 
 /// A page of matching rows, with the cursor of the next page.
-pub(super) struct EventRowPage {
-    pub rows: Vec<events::Model>,
+pub(super) struct EventRowPage<Row> {
+    pub rows: Vec<Row>,
     pub next: Option<Cursor>,
 }
 
-pub(super) async fn find(
+pub(super) async fn find<Row: EventRow>(
     tx: &Tx,
     organization: OrganizationId,
     criteria: &EventCriteria,
     after: Option<Cursor>,
     limit: u64,
-) -> Result<EventRowPage, Error> {
+) -> Result<EventRowPage<Row>, Error> {
     let bounds = ScanBounds { after, limit: limit + 1 };
     let page_size = usize::try_from(limit).or_internal()?;
-    let mut rows = super::rows::read(tx, &select(organization, criteria, &bounds)).await?;
+    let newest_first = |row: &Row| Reverse((criteria.is_sorted_by_time().then_some(row.at()), row.sequence()));
+    let mut rows = Row::read(tx, select(organization, criteria, &bounds)).await?;
+    rows.sort_by_key(newest_first);
 
     // An event that is older than a full page can't be on it.
     let beyond_page = rows.get(page_size).filter(|_| !criteria.is_sorted_by_time());
-    let oldest = beyond_page.map_or(0, |row| row.sequence);
+    let oldest = beyond_page.map_or(0, Row::sequence);
     let before = if let Some(Cursor::Sequence(last)) = after { last } else { i64::MAX };
     let listed = criteria.further.within(oldest..=before.saturating_sub(1));
     if !listed.is_empty() {
-        rows.extend(super::rows::read(tx, &select_listed(organization, criteria, &bounds, &listed)).await?);
-        rows.sort_by_key(|row| Reverse((criteria.is_sorted_by_time().then_some(row.at), row.sequence)));
-        rows.dedup_by_key(|row| row.sequence);
+        rows.extend(Row::read(tx, select_listed(organization, criteria, &bounds, &listed)).await?);
+        rows.sort_by_key(newest_first);
+        rows.dedup_by_key(|row| row.sequence());
     }
 
     let has_more = rows.len() > page_size;
     rows.truncate(page_size);
-    let cursor = |row: &events::Model| Cursor::for_event(criteria, row.at, row.sequence);
+    let cursor = |row: &Row| Cursor::for_event(criteria, row.at(), row.sequence());
     let next = rows.last().filter(|_| has_more).map(cursor);
     Ok(EventRowPage { rows, next })
 }

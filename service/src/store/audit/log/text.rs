@@ -1,5 +1,6 @@
 //! Searches events for words. An event's sentence and its actor's name aren't stored, so SQL can't do that.
 
+use super::rows::{self, EventStub};
 use super::search::{self, MAX_SCANNED_EVENTS};
 use super::trigrams::Trigrams;
 use super::{Cursor, EventCriteria, EventViewPage, build_views, load_column_by_id};
@@ -7,7 +8,7 @@ use crate::Error;
 use crate::store::Tx;
 use crate::store::entities::{events, requests, tokens};
 use crate::store::organization::facts;
-use governance::ids::{ClusterId, EnvironmentId, OrganizationId, ProjectId};
+use governance::ids::OrganizationId;
 use governance::organization::people::Roster;
 use governance::reporting::evidence;
 use governance::support::names;
@@ -15,11 +16,11 @@ use governance::support::search_terms::SearchTerms;
 use governance::wire::events::EventView;
 use governance::{Place, Resources};
 use sea_orm::sea_query::Expr;
-use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QuerySelect};
+use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QuerySelect, QueryTrait};
 use serde_json::Value;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
-use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 use uuid::Uuid;
 
 const MAX_BATCH_SIZE: u64 = 1_000;
@@ -33,13 +34,26 @@ pub(super) async fn find(
     limit: u64,
     roster: &Roster,
 ) -> Result<EventViewPage, Error> {
+    // Trigrams know nothing of a detail's fields.
+    let terms = criteria.text.as_deref().map(SearchTerms::parse).filter(|terms| !has_json(terms));
+    let names = hash_of_names(roster);
     let (mut events, mut scanned) = (Vec::new(), 0);
     loop {
         // Batches start small, because a common text fills the page at once.
         let size = (scanned + limit + 1).min(MAX_BATCH_SIZE).min(MAX_SCANNED_EVENTS - scanned);
-        let batch = search::find(tx, organization, criteria, after, size).await?;
-        events.extend(search_rows(tx, organization, criteria, batch.rows, roster).await?);
-        (after, scanned) = (batch.next, scanned + size);
+        after = match &terms {
+            Some(terms) => {
+                let batch = search::find(tx, organization, criteria, after, size).await?;
+                events.extend(search_stubs(tx, organization, terms, &batch.rows, roster, names).await?);
+                batch.next
+            }
+            None => {
+                let batch = search::find(tx, organization, criteria, after, size).await?;
+                events.extend(filter(tx, organization, criteria, build_views(tx, batch.rows, roster).await?).await?);
+                batch.next
+            }
+        };
+        scanned += size;
         if events.len() as u64 > limit {
             events.truncate(limit as usize);
             let next = events.last().map(|last| Cursor::for_event(criteria, last.at, last.sequence));
@@ -51,50 +65,62 @@ pub(super) async fn find(
     }
 }
 
-/// Like [`filter`], but builds views only for the rows that earlier searches can't rule out.
-async fn search_rows(
+/// Like [`filter`], but loads only the events that earlier searches can't rule out. `names` is from [`hash_of_names`].
+async fn search_stubs(
     tx: &Tx,
     organization: OrganizationId,
-    criteria: &EventCriteria,
-    rows: Vec<events::Model>,
+    terms: &SearchTerms,
+    stubs: &[EventStub],
     roster: &Roster,
+    names: u64,
 ) -> Result<Vec<EventView>, Error> {
-    let Some(terms) = criteria.text.as_deref().map(SearchTerms::parse).filter(|terms| !has_json(terms)) else {
-        return filter(tx, organization, criteria, build_views(tx, rows, roster).await?).await;
-    };
-    let snapshot = facts::snapshot(tx, organization).await?;
-    let (resources, trigrams) = (&snapshot.facts.resources, &tx.read_caches()?.trigrams);
-    let requests = request_words(tx, rows.iter().filter_map(|row| row.request_id).collect()).await?;
-    let token_ids = rows.iter().filter_map(|row| row.token_id).collect();
+    let (resources, trigrams) = (&facts::resources(tx, organization).await?, &tx.read_caches()?.trigrams);
+    let requests = request_words(tx, stubs.iter().filter_map(|stub| stub.request_id).collect()).await?;
+    let token_ids = stubs.iter().filter_map(|stub| stub.token_id).collect();
     let tokens: BTreeMap<Uuid, String> =
         load_column_by_id::<tokens::Entity, _>(tx, [tokens::Column::Id, tokens::Column::Name], token_ids).await?;
 
-    let with_key = |row: events::Model| {
-        let places = [
-            row.project_id.map(|id| Place::Project(ProjectId(id))),
-            row.environment_id.map(|id| Place::Environment(EnvironmentId(id))),
-            row.cluster_id.map(|id| Place::Cluster(ClusterId(id))),
-        ];
+    let with_key = |stub: &EventStub| {
         let sources = (
-            (&row.subject, &row.happening, row.actor_id, snapshot.row.people_version),
-            places.map(|place| place.and_then(|place| current_name(place, resources))),
-            (row.request_id.and_then(|id| requests.get(&id)), row.token_id.and_then(|id| tokens.get(&id))),
+            (&stub.erased, names),
+            stub.places.map(|place| place.and_then(|place| current_name(place, resources))),
+            (stub.request_id.and_then(|id| requests.get(&id)), stub.token_id.and_then(|id| tokens.get(&id))),
         );
-        ((row.id, BuildHasherDefault::<DefaultHasher>::new().hash_one(sources)), row)
+        ((stub.id, hash(sources)), stub.sequence)
     };
-    let mut candidates = Vec::from_iter(rows.into_iter().map(with_key));
+    let mut candidates = Vec::from_iter(stubs.iter().map(with_key));
     let wanted = Trigrams::new(terms.words().iter().map(String::as_str));
     trigrams.retain_candidates(organization, resources.actions(), &wanted, &mut candidates);
+    if candidates.is_empty() {
+        return Ok(Vec::new());
+    }
 
-    let (keys, rows): (Vec<_>, _) = candidates.into_iter().unzip();
+    let query = events::Entity::find()
+        .filter(events::Column::OrganizationId.eq(organization.0))
+        .filter(events::Column::Sequence.is_in(candidates.iter().map(|(_, sequence)| *sequence)));
+    let views = build_views(tx, rows::read(tx, query.as_query()).await?, roster).await?;
+    let mut views = BTreeMap::from_iter(views.into_iter().map(|event| (event.sequence, event)));
+
     let (mut found, mut searched) = (Vec::new(), Vec::new());
-    for (key, event) in keys.into_iter().zip(build_views(tx, rows, roster).await?) {
+    for (key, event) in candidates.into_iter().filter_map(|(key, sequence)| Some((key, views.remove(&sequence)?))) {
         let text = names::search_key(&searched_texts(&event, resources, &requests, false).join(" "));
-        searched.push((key, Trigrams::new([text.as_str()])));
+        // These rare events name teams and roles, which aren't in the key.
+        if event.arranged_approvals().is_empty() {
+            searched.push((key, Trigrams::new([text.as_str()])));
+        }
         found.extend(terms.matches_key(&text).then_some(event));
     }
     trigrams.insert(organization, resources.actions(), searched);
     Ok(found)
+}
+
+fn hash_of_names(roster: &Roster) -> u64 {
+    let members = roster.members().map(|member| (member.id, &member.name));
+    hash(Vec::from_iter(members.chain(roster.service_accounts().map(|account| (account.id, &account.name)))))
+}
+
+fn hash(value: impl Hash) -> u64 {
+    BuildHasherDefault::<DefaultHasher>::new().hash_one(value)
 }
 
 /// Keeps the events that have every word of the search.
@@ -129,7 +155,7 @@ async fn request_words(tx: &Tx, ids: BTreeSet<Uuid>) -> Result<BTreeMap<Uuid, St
     Ok(rows.into_iter().collect())
 }
 
-/// Whatever these texts depend on must be part of the key in [`search_rows`].
+/// Whatever these texts depend on must be part of the key in [`search_stubs`].
 fn searched_texts<'a>(
     event: &'a EventView,
     resources: &Resources,

@@ -1,5 +1,5 @@
-//! Remembers which trigrams (runs of three bytes) the recently searched events have. A search then skips most events without putting
-//! them into words, which takes far longer than loading them. No text is kept.
+//! Remembers which trigrams (runs of three bytes) the recently searched events have. A search then skips most events without loading
+//! their texts or putting them into words. No text is kept.
 
 use crate::store::database::cache::{OrgCache, lock};
 use governance::ids::OrganizationId;

@@ -4,7 +4,7 @@
 //! satisfy. Such a change fails with [`Error::Unconfirmed`], which describes the impact, until the caller confirms the
 //! impact's digest. If the impact has changed by then, the change fails again.
 
-use crate::store::database::cache::open_requests::with_open_requests_in_any_tx;
+use crate::store::database::cache::open_requests::with_open_requests_before_change;
 use crate::store::organization::facts;
 use crate::store::requests::search::{self, Order, RequestCriteria, RequestStateFilter};
 use crate::store::{Reader, Tx, break_glass};
@@ -85,7 +85,8 @@ async fn find_blocked(
     found.policies.retain(|one| facts.policies.policy(one.id).is_some_and(is_relevant));
 
     let (organization, now) = (caller.organization, system.now());
-    let blocked = with_open_requests_in_any_tx(tx, organization, |all| all.newly_blocked(before, after, now)).await?;
+    let blocked =
+        with_open_requests_before_change(tx, organization, |all| all.newly_blocked(before, after, now)).await?;
     let pending = RequestCriteria { states: RequestStateFilter::Pending, ..RequestCriteria::default() };
     for ids in blocked.chunks(REQUEST_BATCH_SIZE) {
         let (mut batch, mut private) = load_batch(tx, caller, &pending, ids, now).await?;
@@ -111,7 +112,7 @@ pub(super) async fn load_reopened_requests(
     after: &Roster,
 ) -> Result<Vec<ReopenedRequest>, Error> {
     let (organization, now) = (caller.organization, system.now());
-    let candidates = with_open_requests_in_any_tx(tx, organization, |all| {
+    let candidates = with_open_requests_before_change(tx, organization, |all| {
         let approved = all.iter().filter(|request| request.is_in_state(StateName::Approved, now));
         approved.map(|request| request.id).collect::<Vec<_>>()
     })

@@ -205,3 +205,15 @@ async fn request_names_the_approvers_who_can_complete_the_quorum() {
             .unwrap();
     assert_eq!(preview.finish, None);
 }
+
+#[tokio::test]
+async fn impact_has_the_requests_of_now_although_others_are_cached() {
+    let (world, cast, cached) = world_with_pending_request().await;
+    let (system, ana) = (&world.system, cast.ana.member);
+    assert_eq!(members::impact_of_deactivation(system, &cast.di, ana).await.unwrap().requests[0].id, cached.id);
+
+    requests::cancel(system, &cast.el, cached.id, "").await.unwrap();
+    let newer = crate::support::open_deployment(&world, &cast.el).await;
+    let impact = expect_unconfirmed(members::update(system, &cast.di, ana, deactivation_body(), None).await);
+    assert_eq!(Vec::from_iter(impact.requests.iter().map(|request| request.id)), [newer]);
+}

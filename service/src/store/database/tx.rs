@@ -1,5 +1,6 @@
 //! The database transaction, and the permission check that every operation makes in it.
 
+use super::cache::open_requests::OpenRequestsCache;
 use super::cache::{Caches, FactsCache};
 use super::cancellation::run_to_completion;
 use super::connect::PageTransaction;
@@ -112,6 +113,11 @@ impl Tx {
         &self.0.caches.facts
     }
 
+    /// A write transaction can read this cache, but must not fill it.
+    pub(in crate::store) fn open_requests_cache(&self) -> &OpenRequestsCache {
+        &self.0.caches.open_requests
+    }
+
     /// Fails in a write transaction, which could otherwise cache data that is rolled back.
     pub(in crate::store) fn read_caches(&self) -> Result<&Caches, Error> {
         self.0
@@ -171,6 +177,11 @@ impl Tx {
     /// Marks an organization's audit log or notifications as changed, so that the commit notifies its subscribers.
     pub(in crate::store) fn mark_changed(&self, organization: OrganizationId) {
         self.0.changed.lock().unwrap_or_else(PoisonError::into_inner).insert(organization);
+    }
+
+    /// Whether this transaction has added to the organization's audit log or notifications.
+    pub(in crate::store) fn has_changed(&self, organization: OrganizationId) -> bool {
+        self.0.changed.lock().unwrap_or_else(PoisonError::into_inner).contains(&organization)
     }
 
     /// Marks an organization's people, resources or policies as changed, so that the commit settles the consequences.

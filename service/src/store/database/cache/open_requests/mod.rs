@@ -19,7 +19,7 @@ use super::{OrgCache, lock};
 use crate::Error;
 use crate::store::Tx;
 use crate::store::entities::organizations;
-use crate::store::organization::facts::snapshot;
+use crate::store::organization::facts::{Snapshot, snapshot};
 use crate::store::requests::search::{Order, RequestCursor, RequestPageSpec};
 use answers::AnswerCache;
 use delta::OpenRequestsDelta;
@@ -295,4 +295,19 @@ pub(crate) async fn with_open_requests_in_any_tx<T>(
     let (row, mut loaded) = (snapshot(tx, organization).await?.row, OpenRequests::default());
     OpenRequestsDelta::load(tx, &row, &loaded).await?.apply_to(&mut loaded);
     Ok(work(&loaded))
+}
+
+/// Like [`with_open_requests_in_any_tx`], but a write transaction that has recorded nothing yet updates a copy of the
+/// cache. No gate relies on this.
+pub(crate) async fn with_open_requests_before_change<T>(
+    tx: &Tx,
+    organization: OrganizationId,
+    work: impl FnOnce(&OpenRequests) -> T,
+) -> Result<T, Error> {
+    let locked = tx.locked_snapshot(organization).filter(|_| !tx.has_changed(organization));
+    let Some(Snapshot { row, .. }) = locked else { return with_open_requests_in_any_tx(tx, organization, work).await };
+    let cached = lock(&tx.open_requests_cache().entry(organization)).requests.clone();
+    let mut copy = Arc::unwrap_or_clone(cached);
+    OpenRequestsDelta::load(tx, row, &copy).await?.apply_to(&mut copy);
+    Ok(work(&copy))
 }

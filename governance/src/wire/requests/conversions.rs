@@ -115,9 +115,10 @@ impl RequestView {
     ) -> Self {
         let state = request.state_at(now);
         let roster = &facts.roster;
+        let pool = request.approver_pool(roster);
         let progress = |enforced: bool| {
             let of_mode = request.matched.iter().filter(|matched| matched.enforced() == enforced);
-            of_mode.map(|matched| PolicyProgress::new(matched, request, facts)).collect()
+            of_mode.map(|matched| PolicyProgress::new(matched, request, &pool, facts)).collect()
         };
         let reviews = request.reviews.iter().map(|review| ReviewView::new(review, roster));
         let is_held = state == StateName::Approved && request.is_held_by_restore(facts);
@@ -291,8 +292,7 @@ impl FinishView {
 
 impl PolicyProgress {
     /// Builds a matched policy's progress on a request, without listing the eligible approvers.
-    pub(super) fn new(matched: &PolicyMatch, request: &Request, facts: &Facts) -> Self {
-        let pool = request.approver_pool(&facts.roster);
+    pub(super) fn new(matched: &PolicyMatch, request: &Request, pool: &ApproverPool, facts: &Facts) -> Self {
         let roster = pool.roster();
         let (policy, is_open) = (&matched.policy, request.state.name().is_open());
         let verdict = pool.evaluate(policy, request.approvals());
@@ -329,7 +329,7 @@ impl PolicyProgress {
                 .check(policy.template.conditions.changes)
                 .map(|finding| finding.description),
             finding: verdict.finding,
-            uncounted: uncounted_approvals(policy, request, &pool),
+            uncounted: uncounted_approvals(policy, request, pool),
             eligible: Vec::new(),
             eligible_count: None,
             away: Vec::new(),

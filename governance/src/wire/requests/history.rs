@@ -1,7 +1,7 @@
 //! Shows the policies of a request that was claimed or has ended as they stood then.
 
 use super::{PolicyProgress, RequestView};
-use crate::evaluation::{Finding, Rule};
+use crate::evaluation::{ApproverPool, Finding, Rule};
 use crate::facts::{Facts, Settings};
 use crate::policy::PolicyMatch;
 use crate::policy::approvals::NeededApprovals;
@@ -27,13 +27,16 @@ impl RequestView {
             settings: Settings { timezone: snapshot.zone, ..Settings::default() },
             ..today.clone()
         });
+        let then = then.map(|then| (request.approver_pool(&then.roster), then));
         let was_met = request.session.is_none() && (basis.is_some() || request.state.claim().is_some());
         let enforced = self.policies.iter_mut().zip(request.enforced());
         let observed = self.observed.iter_mut().zip(request.matched.iter().filter(|matched| !matched.enforced()));
         for (progress, matched) in enforced.chain(observed) {
             let eligible_count = progress.eligible_count.map(|_| 0);
             match snapshot.zip(then.as_ref()) {
-                Some((snapshot, then)) => *progress = PolicyProgress::from_snapshot(matched, request, snapshot, then),
+                Some((snapshot, (pool, then))) => {
+                    *progress = PolicyProgress::from_snapshot(matched, request, snapshot, pool, then)
+                }
                 None if was_met && matched.enforced() => progress.mark_met(request),
                 None if request.approvals().next().is_some() => {
                     progress.finding.because.push(Finding::new(
@@ -53,8 +56,15 @@ impl RequestView {
 }
 
 impl PolicyProgress {
-    fn from_snapshot(matched: &PolicyMatch, request: &Request, snapshot: &QuorumSnapshot, then: &Facts) -> Self {
-        let (policy, roster, mut progress) = (&matched.policy, &then.roster, Self::new(matched, request, then));
+    fn from_snapshot(
+        matched: &PolicyMatch,
+        request: &Request,
+        snapshot: &QuorumSnapshot,
+        pool: &ApproverPool,
+        then: &Facts,
+    ) -> Self {
+        let (policy, roster) = (&matched.policy, &then.roster);
+        let mut progress = Self::new(matched, request, pool, then);
         for (shown, binding) in progress.bindings.iter_mut().zip(&matched.bindings) {
             if let Some((_, name)) = snapshot.places.iter().find(|(place, _)| *place == binding.place) {
                 shown.name.clone_from(name);

@@ -207,7 +207,9 @@ pub fn select_reviews() -> SelectStatement {
 
 fn involving_resources(resources: &[Uuid]) -> SelectStatement {
     use request_places::{Column, Entity};
+    // Read the request's few places, instead of looking up each environment that is named `production`.
     let at = Column::ResourceId.is_in(resources.iter().copied());
+    let at = if resources.len() > 1 { likely(at) } else { at };
     let mut query = Query::select();
     query.from(Entity).and_where(joins_request((Entity, Column::RequestId))).and_where(at);
     query

@@ -68,6 +68,9 @@ async fn every_environment_and_policy_of_many_can_be_reached() {
     owner.open(&format!("/audit?resource=project:{}", api.project)).await;
     owner.find("#resource").assert_contains("api / production");
     owner.find("#resource").assert_lacks("web / preview-7");
+    owner.open(&format!("/audit/report?project={}", api.project)).await;
+    owner.find("#environment").assert_contains("api / production");
+    owner.find("#environment").assert_lacks("web / preview-7");
 
     owner.open(&format!("/simulator?action=release.deploy&environment={}", api.production)).await;
     assert_eq!([owner.find("#project").value(), owner.find("#environment").value()], ["api", "production"]);

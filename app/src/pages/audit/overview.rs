@@ -11,7 +11,7 @@ use crate::kit::{Badge, Card, Glyph, Tone};
 use crate::moment::Moment;
 
 /// The most rows of one group or table. The HTML file has all.
-pub(super) const MAX_ROWS: usize = 100;
+pub(super) const MAX_ROWS: usize = 50;
 
 pub(super) fn render_overview(overview: Overview, moment: Moment) -> AnyView {
     let summary = summary(&overview, moment);

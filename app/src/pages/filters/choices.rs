@@ -83,13 +83,16 @@ impl FilterChoices {
     }
 
     /// Returns the options for a project, an environment and a cluster, each with its `selected` one. The values are
-    /// IDs, except for the names that select an environment in every project.
+    /// IDs, except for the names that select an environment in every project. Of very many environments, only those of
+    /// the selected project are listed.
     pub fn targets(&self, [project, environment, cluster]: [&str; 3]) -> [Vec<Choice>; 3] {
         let names = environment_name_choices(&self.projects, &self.clusters);
         let names = names.into_iter().map(|name| name.group(t!(filters.in_every_project)));
+        let unlisted = self.unlisted_environments(&[project, environment]);
+        let listed = self.of_scope(Scope::Environment).into_iter().filter(|choice| !unlisted.contains(&choice.value));
         [
             with_selected(project, self.of_scope(Scope::Project)),
-            with_selected(environment, names.chain(self.of_scope(Scope::Environment)).collect()),
+            with_selected(environment, names.chain(listed).collect()),
             with_selected(cluster, self.of_scope(Scope::Cluster)),
         ]
     }
@@ -131,7 +134,8 @@ impl FilterChoices {
     /// The values use IDs, as links from events do, so that renaming a slug doesn't break URLs. Of very many
     /// environments, only those of the selected one's project are listed.
     pub fn resources(&self, selected: &str) -> Vec<Choice> {
-        let unlisted = self.unlisted_environments(selected);
+        let resource = ResourceFilter::parse(selected).map(|resource| resource.name_or_id).unwrap_or_default();
+        let unlisted = self.unlisted_environments(&[&resource]);
         let of_scope = |scope: Scope| {
             let choices = self.of_scope(scope).into_iter().filter(|choice| !unlisted.contains(&choice.value));
             choices.map(move |choice| Choice { value: format!("{scope}:{}", choice.value), ..choice })
@@ -142,13 +146,14 @@ impl FilterChoices {
         )
     }
 
-    fn unlisted_environments(&self, selected: &str) -> BTreeSet<String> {
+    /// `selected` has the IDs of the selected projects and environments.
+    fn unlisted_environments(&self, selected: &[&str]) -> BTreeSet<String> {
         if self.projects.iter().map(|project| project.environments.len()).sum::<usize>() <= MAX_LISTED_ENVIRONMENTS {
             return BTreeSet::new();
         }
-        let selected = ResourceFilter::parse(selected).and_then(|resource| resource.name_or_id.parse().ok());
+        let selected: Vec<Uuid> = selected.iter().filter_map(|id| id.parse().ok()).collect();
         let is_selected = |project: &&ProjectView| {
-            Some(project.id) == selected || project.environments.iter().any(|one| Some(one.id) == selected)
+            selected.contains(&project.id) || project.environments.iter().any(|one| selected.contains(&one.id))
         };
         let others = self.projects.iter().filter(|project| !is_selected(project));
         others.flat_map(|project| &project.environments).map(|one| one.id.to_string()).collect()

@@ -283,7 +283,12 @@ fn lasting_environments_on(cluster: ClusterId, resources: &Resources) -> BTreeSe
 /// Returns each schedule that a target would lose through a resource change, with that target.
 pub fn lifted_schedules<'a>(before: &'a Resources, after: &Resources) -> Vec<(&'a Schedule, Target)> {
     let lost_at = |target| before.lost_schedules(target, target, after).into_iter().map(move |lost| (lost, target));
-    changed_targets(before, after).flat_map(lost_at).collect()
+    // Labels don't decide where a schedule applies.
+    let is_changed = |target: &Target| {
+        !Place::for_target(target, before).eq(Place::for_target(target, after))
+            || before.environment_names(target) != after.environment_names(target)
+    };
+    targets_changed_by(before, after, is_changed).flat_map(lost_at).collect()
 }
 
 /// Returns the projects in which an existing environment's name or aliases change.
@@ -305,11 +310,23 @@ fn redirects_promotion(policy: &Policy, target: &Target, before: &Resources, aft
 /// Returns the targets whose enclosing resources, environment name or labels change. Most targets are unaffected.
 fn changed_targets<'a>(before: &'a Resources, after: &'a Resources) -> impl Iterator<Item = Target> + 'a {
     let is_changed = |target: &Target| TargetAttributes::new(target, before) != TargetAttributes::new(target, after);
-    let remaining = before.environments().filter(|environment| after.environment(environment.id).is_some());
-    let environments =
-        BTreeSet::from_iter(remaining.map(Target::for_environment).filter(is_changed).map(|one| one.environment));
+    targets_changed_by(before, after, is_changed)
+}
+
+/// Like [`changed_targets`], where `is_changed` compares some of the [`TargetAttributes`].
+fn targets_changed_by<'a>(
+    before: &'a Resources,
+    after: &'a Resources,
+    is_changed: impl Fn(&Target) -> bool + Copy + 'a,
+) -> impl Iterator<Item = Target> + 'a {
     let clusters = before.clusters().map(|cluster| Place::Cluster(cluster.id).target(before));
     let clusters = BTreeSet::from_iter(clusters.filter(is_changed).map(|one| one.cluster));
+    let is_edited = |old: &&Environment| {
+        let has_same_host = old.cluster.is_none_or(|id| before.cluster(id) == after.cluster(id));
+        after.environment(old.id).is_some_and(|new| new != *old || !has_same_host)
+    };
+    let edited = before.environments().filter(is_edited).map(Target::for_environment);
+    let environments = BTreeSet::from_iter(edited.filter(is_changed).map(|one| one.environment));
 
     // There can be thousands of combined targets, and each changes only if its environment or its cluster does.
     let can_change =

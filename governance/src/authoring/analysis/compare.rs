@@ -389,7 +389,8 @@ fn find_gap(
     let asks = !quorum.asks_for_nothing();
     // A policy that requires no approvals still says who can stop its cool-off.
     let lost_watcher = || {
-        let watchers = eligible(strict.policy, None, roster).filter(|_| !asks && strict.template.cool_off().is_some());
+        strict.template.cool_off().filter(|_| !asks)?;
+        let watchers = eligible(strict.policy, None, roster);
         let mut lost =
             watchers.filter(|(member, _)| !eligibility(lenient.policy, member.id, None, roster).is_eligible());
         lost.next().map(|(member, _)| t!(timing.example_not_stopped, name = member.name))

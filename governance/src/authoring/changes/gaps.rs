@@ -76,11 +76,13 @@ impl ChangeSet {
         let (facts, resources) = (&facts, &facts.resources);
         let (mut before, mut after) = (ProtectionAnalysis::new(facts, now), ProtectionAnalysis::new(&changed, now));
         let projects = changed_projects(facts, &changed);
+        let is_changed_project =
+            |target: &Target| projects.as_ref().is_none_or(|all| target.project.is_some_and(|id| all.contains(&id)));
         // A cluster has the policies of the environments on it.
-        let can_differ = |target: &Target| match (&projects, target) {
-            (Some(projects), Target { project: Some(id), cluster: None, .. }) => projects.contains(id),
-            _ => true,
-        };
+        let hosts_one = |id: &ClusterId| resources.environments_on(*id).any(|hosted| is_changed_project(&hosted));
+        let clusters = BTreeSet::from_iter(resources.clusters().map(|cluster| cluster.id).filter(hosts_one));
+        let can_differ =
+            |target: &Target| is_changed_project(target) || target.cluster.is_some_and(|id| clusters.contains(&id));
         let (mut targets_by_kinds, mut actions_by_targets) = (BTreeMap::new(), BTreeMap::<_, Vec<Action>>::new());
         for definition in changed.resources.actions().all() {
             let action = definition.action;

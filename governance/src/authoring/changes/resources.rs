@@ -229,10 +229,11 @@ fn loosened_policies<'a>(
         Resource::Cluster(_) => Vec::new(),
     };
 
+    let held = Vec::from_iter(targets.into_iter().map(|target| (target, policies.enforced_at(&target, resources))));
     let depends_on_access = |policy: &&Policy| policy.template.depends_on_access(resource, resources);
     let pairs = policies.policies.iter().filter(depends_on_access).flat_map(|policy| {
-        let enforced = targets.iter().filter(move |target| policies.is_enforced_at(policy, target, resources));
-        enforced.map(move |target| (policy, *target))
+        let enforced = held.iter().filter(move |(_, held)| held.iter().any(|one| one.id == policy.id));
+        enforced.map(move |(target, _)| (policy, *target))
     });
     pairs.collect()
 }

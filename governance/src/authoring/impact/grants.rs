@@ -19,6 +19,7 @@ pub fn add_restricted_policies(impact: &mut Impact, before: &Facts, after: &Rost
     }
     let places = [Scope::Environment, Scope::Cluster, Scope::Project].map(|scope| Place::all(scope, resources));
     let targets: Vec<Target> = places.iter().flatten().map(|place| place.target(resources)).collect();
+    let has_same_people = roster.has_same_people(after);
     // Many targets have the same teams.
     let mut answers = BTreeMap::new();
     for target in targets {
@@ -31,7 +32,7 @@ pub fn add_restricted_policies(impact: &mut Impact, before: &Facts, after: &Rost
             for definition in actions.iter().filter(|one| policy.template.protects(one.action)) {
                 let scope = access_scope(definition, &[target], resources.cluster_of(&target));
                 let insiders = [roster, after].map(|roster| roster.insiders_of(&scope));
-                if insiders[1].is_everyone() {
+                if insiders[1].is_everyone() || has_same_people && insiders[0] == insiders[1] {
                     continue;
                 }
                 let compute = || {

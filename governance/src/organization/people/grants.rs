@@ -24,6 +24,14 @@ impl Roster {
         &self.data.access
     }
 
+    /// Whether the rosters differ in nothing but the access of resources.
+    pub(crate) fn has_same_people(&self, other: &Self) -> bool {
+        let mut own = self.clone();
+        own.data.access = other.data.access.clone();
+        own.data.has_restrictions = other.data.has_restrictions;
+        own == *other
+    }
+
     /// Whether any project or cluster is restricted.
     pub fn has_restrictions(&self) -> bool {
         self.data.has_restrictions

@@ -71,10 +71,19 @@ impl QuorumSnapshot {
         let bindings = request.matched.iter().flat_map(|matched| &matched.bindings);
 
         let pool = request.approver_pool(roster);
+        // A change to many policies needs them all, and most have the same approvers.
+        let mut known: Vec<(_, EligibleApprovers)> = Vec::new();
         let eligible = |policy: &Policy| {
+            let Template { approvers, quorum, requester_can_approve, .. } = &policy.template;
+            let rules = (approvers.clone(), quorum.clone(), *requester_can_approve);
+            if let Some((_, found)) = known.iter().find(|(other, _)| *other == rules) {
+                return (policy.id, found.clone());
+            }
             let mut all = pool.eligible(policy).map(|(member, _)| member.id);
             let members = Vec::from_iter(all.by_ref().take(MAX_NAMED_APPROVERS));
-            (policy.id, EligibleApprovers { count: members.len() + all.count(), members })
+            let found = EligibleApprovers { count: members.len() + all.count(), members };
+            known.push((rules, found.clone()));
+            (policy.id, found)
         };
         let enforced = request.enforced().map(|matched| &matched.policy);
 

@@ -44,7 +44,7 @@ impl TxConnection {
     /// Refuses a write outside a transaction. Writes with `RETURNING` arrive as queries.
     fn check_query(&self, statement: Statement) -> Result<Statement, DbErr> {
         let is_allowed = self.is_transaction() || statement.sql.starts_with("SELECT");
-        is_allowed.then(|| make_plan_reusable(statement)).ok_or_else(no_transaction_error)
+        is_allowed.then_some(statement).ok_or_else(no_transaction_error)
     }
 }
 
@@ -59,7 +59,7 @@ impl ConnectionTrait for TxConnection {
 
     async fn execute_raw(&self, statement: Statement) -> Result<ExecResult, DbErr> {
         match self {
-            Self::Sqlite(transaction) => transaction.flush().await?.execute_raw(make_plan_reusable(statement)).await,
+            Self::Sqlite(transaction) => transaction.flush().await?.execute_raw(statement).await,
             Self::Postgres(connection) => connection.execute(statement).await,
             Self::SqlitePool(_) | Self::PostgresPool(_) => Err(no_transaction_error()),
         }
@@ -102,21 +102,11 @@ fn no_transaction_error() -> DbErr {
     DbErr::Custom("only SELECT can run outside a transaction".to_owned())
 }
 
-/// Rewrites `LIMIT ?` to `LIMIT +?`, so that SQLite reuses the prepared statement. With a bare parameter as the limit,
-/// which sea-orm adds to every single-row query, SQLite parses and plans the statement on every run.
-fn make_plan_reusable(mut statement: Statement) -> Statement {
-    if statement.db_backend == DatabaseBackend::Sqlite && statement.sql.contains(" LIMIT ?") {
-        statement.sql = statement.sql.replace(" LIMIT ?", " LIMIT +?");
-    }
-    statement
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::Error;
     use crate::store::Store;
-    use sea_orm::sea_query::Query;
 
     #[tokio::test]
     async fn writes_outside_a_transaction_are_rejected() {
@@ -132,12 +122,20 @@ mod tests {
         assert!(matches!(tx.commit().await, Err(Error::Internal(_))));
     }
 
-    #[test]
-    fn limit_parameter_gets_a_plus_sign_on_sqlite() {
-        let query = Query::select().column("id").from("requests").limit(1).to_owned();
-        assert_eq!(
-            make_plan_reusable(DatabaseBackend::Sqlite.build(&query)).sql,
-            r#"SELECT "id" FROM "requests" LIMIT +?"#
-        );
+    /// A plan that depends on a bound value is made anew on every run, which can take 40 times as long as the query.
+    #[tokio::test]
+    async fn sqlite_plans_without_the_bound_values() {
+        let store = Store::connect("sqlite::memory:").await.unwrap();
+        let tx = store.write().await.unwrap();
+        let schema =
+            "CREATE TABLE notes (number, state); CREATE INDEX open_notes ON notes (number) WHERE state = 'open'";
+        tx.execute_unprepared(schema).await.unwrap();
+        let plan = async |state: &str, values: Vec<sea_orm::Value>| {
+            let sql = format!("EXPLAIN QUERY PLAN SELECT number FROM notes WHERE number = 1 AND state = {state}");
+            let row = tx.query_one_raw(Statement::from_sql_and_values(DatabaseBackend::Sqlite, sql, values)).await;
+            row.unwrap().unwrap().try_get_by_index::<String>(3).unwrap()
+        };
+        assert!(plan("'open'", Vec::new()).await.contains("open_notes"));
+        assert_eq!(plan("?", vec!["open".into()]).await, "SCAN notes");
     }
 }

@@ -11,9 +11,6 @@ use governance::delivery::execution::ExecutionState;
 use sea_orm::sea_query::{Expr, ExprTrait, Func, Order};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Select};
 
-/// The condition of the partial indexes. SQLite uses those only if a query repeats it without parameters.
-const IS_WAITING: &str = "state = 'waiting'";
-
 async fn oldest<E: EntityTrait>(tx: &Tx, rows: Select<E>, now: Timestamp) -> Result<Option<Timestamp>, Error> {
     let due = rows.select_only().expr(Expr::col("next_at")).filter(lease::is_due(now));
     Ok(due.order_by(Expr::col("next_at"), Order::Asc).into_tuple().one(&**tx).await?)
@@ -23,7 +20,7 @@ async fn oldest<E: EntityTrait>(tx: &Tx, rows: Select<E>, now: Timestamp) -> Res
 pub(crate) async fn oldest_delivery(tx: &Tx, now: Timestamp) -> Result<Option<Timestamp>, Error> {
     let paused = webhooks::Entity::find().select_only().column(webhooks::Column::Id);
     let paused = paused.filter(webhooks::Column::PausedUntil.gt(now)).into_query();
-    let waiting = deliveries::Entity::find().filter(Expr::cust(IS_WAITING));
+    let waiting = deliveries::Entity::find().filter(lease::is_waiting());
     oldest(tx, waiting.filter(deliveries::Column::WebhookId.not_in_subquery(paused)), now).await
 }
 
@@ -32,7 +29,7 @@ pub(crate) async fn oldest_execution(tx: &Tx, now: Timestamp) -> Result<Option<T
 }
 
 pub(crate) async fn oldest_mail(tx: &Tx, now: Timestamp) -> Result<Option<Timestamp>, Error> {
-    oldest(tx, mails::Entity::find().filter(Expr::cust(IS_WAITING)), now).await
+    oldest(tx, mails::Entity::find().filter(lease::is_waiting()), now).await
 }
 
 pub(crate) async fn oldest_account_mail(tx: &Tx, now: Timestamp) -> Result<Option<Timestamp>, Error> {
@@ -76,9 +73,9 @@ pub(crate) async fn oldest_unsent(tx: &Tx) -> Result<OldestUnsent, Error> {
     let claimed = claimed.filter(has_next_attempt()).select_only().column(executions::Column::RequestId).into_query();
     let claims = claims::Entity::find().filter(claims::Column::RequestId.in_subquery(claimed));
     Ok(OldestUnsent {
-        delivery: earliest(tx, deliveries::Entity::find().filter(Expr::cust(IS_WAITING))).await?,
+        delivery: earliest(tx, deliveries::Entity::find().filter(lease::is_waiting())).await?,
         execution: earliest_in(tx, claims, "claimed_at").await?,
-        mail: earliest(tx, mails::Entity::find().filter(Expr::cust(IS_WAITING))).await?,
+        mail: earliest(tx, mails::Entity::find().filter(lease::is_waiting())).await?,
         account_mail: earliest(tx, account_mails::Entity::find()).await?,
         slack_message: earliest(tx, slack_messages::Entity::find().filter(has_next_attempt())).await?,
     })

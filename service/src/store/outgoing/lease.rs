@@ -39,6 +39,11 @@ impl From<outgoing::NextDeliveryStep> for Attempted {
     }
 }
 
+/// Matches waiting mails and deliveries. SQLite uses their partial indexes only if the state is no parameter.
+pub(super) fn is_waiting() -> Expr {
+    Expr::cust("state = 'waiting'")
+}
+
 pub(in crate::store) fn is_due(now: Timestamp) -> Expr {
     Expr::col("next_at").lte(now)
 }

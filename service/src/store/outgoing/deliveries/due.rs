@@ -7,7 +7,6 @@ use crate::store::entities::webhooks as hooks;
 use crate::store::outgoing::lease;
 use governance::Timestamp;
 use governance::ids::{DeliveryId, WebhookId};
-use messages::webhooks::DeliveryState;
 use sea_orm::sea_query::{Expr, ExprTrait, Query};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use uuid::Uuid;
@@ -24,7 +23,7 @@ pub async fn webhooks_with_due(tx: &Tx, now: Timestamp, busy: &[WebhookId]) -> R
         .select_only()
         .distinct()
         .column(C::WebhookId)
-        .filter(C::State.eq(DeliveryState::Waiting.into_str()))
+        .filter(lease::is_waiting())
         .filter(C::NextAt.lte(now))
         .filter(C::WebhookId.is_not_in(busy.iter().map(|id| id.0)))
         .filter(C::WebhookId.not_in_subquery(paused).or(is_new_test()))
@@ -46,7 +45,7 @@ pub async fn due(
         .select_only()
         .column(C::Id)
         .filter(C::WebhookId.eq(webhook.0))
-        .filter(C::State.eq(DeliveryState::Waiting.into_str()))
+        .filter(lease::is_waiting())
         .filter(C::NextAt.lte(now));
     let due = if in_order { due } else { due.order_by_asc(C::NextAt) };
     let ids: Vec<Uuid> = due.order_by_asc(C::Id).limit(limit).into_tuple().all(&**tx).await?;
@@ -55,8 +54,7 @@ pub async fn due(
 
 /// Returns a test that hasn't been tried yet.
 pub async fn new_test(tx: &Tx, webhook: WebhookId) -> Result<Option<DeliveryId>, Error> {
-    let waiting =
-        rows::Entity::find().select_only().column(C::Id).filter(C::State.eq(DeliveryState::Waiting.into_str()));
+    let waiting = rows::Entity::find().select_only().column(C::Id).filter(lease::is_waiting());
     let id = waiting.filter(C::WebhookId.eq(webhook.0)).filter(is_new_test()).into_tuple().one(&**tx).await?;
     Ok(id.map(DeliveryId))
 }
@@ -79,7 +77,7 @@ pub async fn postpone(tx: &Tx, id: DeliveryId, now: Timestamp, until: Timestamp)
 }
 
 fn is_waiting(id: DeliveryId) -> Expr {
-    C::Id.eq(id.0).and(C::State.eq(DeliveryState::Waiting.into_str()))
+    C::Id.eq(id.0).and(lease::is_waiting())
 }
 
 /// Stores the body, so that every attempt sends the same bytes.

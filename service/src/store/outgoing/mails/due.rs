@@ -1,6 +1,6 @@
 //! Finds and leases due mails.
 
-use super::{C, Mail, WAITING, from_row, rows};
+use super::{C, Mail, from_row, rows};
 use crate::Error;
 use crate::store::Tx;
 use crate::store::outgoing::lease;
@@ -14,7 +14,7 @@ use uuid::Uuid;
 /// Matches waiting mails: the urgent ones (alerts and tests) if `urgent` is set, and otherwise all others.
 fn is_waiting(urgent: bool) -> Expr {
     let keys = [MailPurpose::Alert, MailPurpose::Test].map(MailPurpose::key);
-    C::State.eq(WAITING).and(if urgent { C::Occasion.is_in(keys) } else { C::Occasion.is_not_in(keys) })
+    lease::is_waiting().and(if urgent { C::Occasion.is_in(keys) } else { C::Occasion.is_not_in(keys) })
 }
 
 /// Returns the members of all organizations who have a due mail, the longest due first. Skips the members in `busy`.

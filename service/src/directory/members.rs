@@ -76,17 +76,6 @@ pub async fn addresses(system: &System, caller: &Caller) -> Result<Vec<(String, 
         .collect())
 }
 
-/// Finds a member by ID, email address or name. If there's none or several, the error is for `field`.
-#[operation]
-pub async fn find(system: &System, caller: &Caller, field: &'static str, text: &str) -> Result<MemberId, Error> {
-    let tx = begin_read(system, caller).await?;
-    let roster = facts::roster(&tx, caller.organization).await?;
-    roster
-        .find_member(text)
-        .map(|member| member.id)
-        .ok_or_else(|| Error::field(field, roster.member_lookup_error(text)))
-}
-
 #[operation]
 pub async fn show(system: &System, caller: &Caller, id: MemberId) -> Result<MemberView, Error> {
     let tx = begin_read(system, caller).await?;

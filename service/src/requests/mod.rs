@@ -12,7 +12,7 @@ mod transition;
 pub mod upkeep;
 
 pub use crate::store::requests::search::Order;
-pub use deciding::ask::ask;
+pub use deciding::ask::{Asked, ask};
 pub use deciding::cancel::cancel;
 pub use deciding::comment::comment;
 pub use deciding::nudge::nudge;

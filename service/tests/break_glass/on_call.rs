@@ -160,7 +160,7 @@ async fn request_that_only_break_glass_can_run_asks_no_one() {
     scene.world.create_team(&cast.di, "night", &[&cast.ana]).await;
     scene.world.clock.advance(TimeDelta::hours(3));
     requests::upkeep::run(system).await.unwrap();
-    assert!(requests::ask(system, &cast.el, request.id, cast.ana.member).await.is_err());
+    assert!(requests::ask(system, &cast.el, request.id, &cast.ana.member.to_string()).await.is_err());
     assert_eq!(scene.unread(&cast.ana).await, [""; 0]);
     let told = scene.unread(&cast.el).await;
     assert!(matches!(&told[..], [only] if only.contains("because it opened in a freeze")), "{told:?}");

@@ -11,17 +11,14 @@ pub async fn ask_approver(request: RequestId, #[server(default)] approver: Strin
     use crate::form;
     use crate::session::{caller, system};
     let (system, caller) = (system()?, caller().await?);
-    let approver = service::directory::members::find(&system, &caller, "approver", &approver).await?;
-    let updated = match service::requests::ask(&system, &caller, request, approver).await {
+    let asked = match service::requests::ask(&system, &caller, request, &approver).await {
         Err(service::Error::Refused(governance::Refusal::TooSoon(wait))) => {
             let wait = governance::timing::time::length_in_words(wait);
             return Err(AppError::new(429, t!(release.asked_recently, wait)));
         }
         result => result?,
     };
-    let asked = updated.policies.iter().flat_map(|policy| &policy.eligible).find(|member| member.id == approver.0);
-    // A delegate isn't among those who are eligible.
-    let name = asked.map_or(t!(release.an_approver), |member| &member.name);
-    form::redirect_with_notice(&super::request_url(request), &t!(release.asked, name, number = updated.number));
+    let notice = t!(release.asked, name = asked.approver_name, number = asked.request.number);
+    form::redirect_with_notice(&super::request_url(request), &notice);
     Ok(())
 }

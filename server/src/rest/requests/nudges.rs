@@ -45,6 +45,6 @@ async fn ask(
     Id(id): Id<RequestId>,
     Json(body): Json<AskBody>,
 ) -> Result<Response, Problem> {
-    let request = requests::ask(&system, &caller, id, body.approver).await?;
-    Ok(created(&format!("/requests/{id}"), request))
+    let asked = requests::ask(&system, &caller, id, &body.approver.to_string()).await?;
+    Ok(created(&format!("/requests/{id}"), asked.request))
 }

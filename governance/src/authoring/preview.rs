@@ -1,6 +1,6 @@
 //! Previews what an unsaved policy would do. The server and the browser compute the same result.
 
-use crate::evaluation::{FeasibilityOutlook, blocked_requesters, suggest_approvers};
+use crate::evaluation::{FeasibilityOutlook, blocked_requesters};
 use crate::gate::BindingPools;
 use crate::ids::{MemberId, TemplateId};
 use crate::organization::action::Actions;
@@ -94,8 +94,6 @@ pub struct Preview {
     pub in_vain: Vec<String>,
     /// Whether `in_vain` covers everyone who can open requests, such as a sole owner.
     pub in_vain_for_all: bool,
-    /// A description of a smallest set of members who would satisfy the policy. `None` if there is no such set.
-    pub smallest: Option<String>,
     /// A sentence that counts the approvers, such as "11 people can approve, 3 of them in SRE."
     #[serde(default)]
     pub supply: String,
@@ -131,10 +129,8 @@ impl Preview {
     ) -> Self {
         let pools = BindingPools::for_organization(roster);
         Self::for_pools(template, None, &pools, roster, actions, organization_zone, clocks, now)
-            .with_smallest(template, &pools)
     }
 
-    /// Leaves out `smallest`, which costs most in a large organization.
     pub(crate) fn for_pools(
         template: &Template,
         place: Option<String>,
@@ -170,14 +166,7 @@ impl Preview {
             in_vain,
             in_vain_for_all,
             supply,
-            smallest: None,
         }
-    }
-
-    pub(crate) fn with_smallest(self, template: &Template, pools: &BindingPools) -> Self {
-        let policy = unsaved_policy(template);
-        let found = pools.only().and_then(|pool| suggest_approvers(&[&policy], &BTreeSet::new(), None, pool.roster()));
-        Self { smallest: found.map(|finish| finish.describe()).filter(|text| !text.is_empty()), ..self }
     }
 }
 

@@ -178,13 +178,11 @@ pub struct Draft {
     pub policy: Option<TemplateId>,
     /// A place that the draft is also bound to.
     pub place: Option<Place>,
-    /// Leaves out [`Preview::smallest`], which the editor doesn't show.
-    pub skips_smallest: bool,
 }
 
 impl Draft {
     pub const fn new(body: PolicyBody, new_teams: Vec<String>) -> Self {
-        Self { body, new_teams, policy: None, place: None, skips_smallest: false }
+        Self { body, new_teams, policy: None, place: None }
     }
 }
 
@@ -223,10 +221,7 @@ impl EditorData {
         let pools = BindingPools::at_places(&template, &places, &roster, &self.resources);
 
         let place = (!places.is_empty()).then(|| template.describe_place(places.iter().copied(), &self.resources));
-        let mut preview = Preview::for_pools(&template, place, &pools, &roster, &self.actions, self.zone, clocks, now);
-        if !draft.skips_smallest {
-            preview = preview.with_smallest(&template, &pools);
-        }
+        let preview = Preview::for_pools(&template, place, &pools, &roster, &self.actions, self.zone, clocks, now);
         let summary = DraftSummary::new(&template, &places, &pools, &roster, self);
         SummarizedDraft { preview: DraftPreview { preview: Some(preview), problems }, summary: Some(summary) }
     }

@@ -35,10 +35,9 @@ fn preview_lists_the_approvers_by_name() {
 }
 
 #[test]
-fn preview_shows_whether_the_quorum_can_be_satisfied_and_by_whom() {
+fn preview_shows_whether_the_quorum_can_be_satisfied() {
     let possible = preview(&production_gate_body());
     assert!(possible.infeasible.is_empty());
-    assert!(possible.smallest.is_some_and(|text| text.contains("Ana")), "only Ana leads");
     assert_eq!(possible.in_vain, ["Requests from Ana can't be approved: needs 1 more person with the role tech-lead"]);
     assert!(!possible.in_vain_for_all, "others can ask");
     let five = QuorumBody { min_approvals: 5, ..QuorumBody::default() };
@@ -46,7 +45,6 @@ fn preview_shows_whether_the_quorum_can_be_satisfied_and_by_whom() {
     let data = QuorumBody { required_team_ids: vec!["data".into()], ..QuorumBody::default() };
     let impossible = preview(&PolicyBody { quorum: data, ..production_gate_body() });
     assert_eq!(impossible.infeasible, ["needs 1 more member of data"]);
-    assert_eq!(impossible.smallest, None);
     assert!(impossible.in_vain.is_empty(), "nobody's could be finished, so nobody's is told of");
 }
 

@@ -76,7 +76,6 @@ impl EditorContext {
         let mut draft = Draft::new(stored.clone(), append_names(Vec::new(), &defaults.new_teams));
         draft.body.quorum.required_team_ids.extend(draft.new_teams.clone());
         draft.policy = id;
-        draft.skips_smallest = true;
         if id.is_none() && stored.scope == Scope::Organization.into_str() {
             draft.place = Some(Place::Organization);
         }

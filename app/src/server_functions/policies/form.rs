@@ -187,7 +187,6 @@ impl PolicyForm {
             new_teams: self.new_team_names(),
             policy: self.id.parse().ok(),
             place: self.place().ok().flatten(),
-            skips_smallest: true,
             body: self.into_body(),
         }
     }

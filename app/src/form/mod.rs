@@ -23,6 +23,7 @@
 //! }
 //! ```
 
+use governance::organization::people::parse_people_list;
 use leptos::server_fn::ServerFn;
 
 #[cfg(feature = "ssr")]
@@ -56,6 +57,12 @@ pub use unsent::UnsentForm;
 pub fn parse_number<T: std::str::FromStr>(text: &str, invalid_value: T) -> Option<T> {
     let text = text.trim();
     (!text.is_empty()).then(|| text.parse().unwrap_or(invalid_value))
+}
+
+/// Appends the people in `typed`, which can be pasted from an email client.
+pub fn append_people(mut list: Vec<String>, typed: &str) -> Vec<String> {
+    list.extend(parse_people_list(typed));
+    list
 }
 
 /// Returns the URL that a form for server function `F` posts to.

@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use service::Idempotency;
 use service::directory::teams;
 
-use super::policies::form::append_people;
+use crate::form::append_people;
 use crate::session::{caller, system};
 use crate::{AppError, form};
 

@@ -4,7 +4,7 @@
 //! of approvers isn't open: only the members that its quorum names are eligible. Emptying the list therefore never
 //! widens it to everyone.
 
-use super::{Approval, Policy, Template};
+use super::{Approval, Policy, Quorum, Template};
 use crate::ids::{MemberId, OrgRoleId, TeamId};
 use crate::organization::people::{Member, Permission, Requesters, Roster};
 use crate::policy::quorum::with_article;
@@ -173,8 +173,7 @@ pub fn eligible<'a>(
 /// Counts the members that [`eligible`] returns if there's no requester. Cached per roster.
 #[expect(clippy::disallowed_methods, reason = "the caller passes a pool's roster")]
 pub(crate) fn count_eligible(policy: &Policy, roster: &Roster) -> usize {
-    let question = (policy.template.approvers.clone(), policy.template.quorum.clone());
-    roster.caches().recent.get_or_compute(question, |_| eligible(policy, None, roster).count())
+    roster.caches().recent.get_or_compute(policy.template.approval_rules(), |_| eligible(policy, None, roster).count())
 }
 
 /// Returns the only members who can be eligible, or `None` if the policy is open and the target isn't restricted.
@@ -196,7 +195,24 @@ fn candidates(template: &Template, roster: &Roster) -> Option<Vec<MemberId>> {
 /// The maximum number of approvers to list in full. Longer lists end with "or 4 others".
 const MAX_LISTED_APPROVERS: usize = 3;
 
+/// The parts of a template that decide whose approvals satisfy it. Many policies share them, so caches use them as a key.
+#[derive(PartialEq)]
+pub(crate) struct ApprovalRules {
+    approvers: Option<Approvers>,
+    quorum: Quorum,
+    requester_can_approve: bool,
+}
+
 impl Template {
+    pub(crate) fn approval_rules(&self) -> ApprovalRules {
+        let Self { approvers, quorum, requester_can_approve, .. } = self;
+        ApprovalRules {
+            approvers: approvers.clone(),
+            quorum: quorum.clone(),
+            requester_can_approve: *requester_can_approve,
+        }
+    }
+
     /// Returns the members among the approvers and in the quorum. One can appear twice.
     pub(crate) fn named_users(&self) -> impl Iterator<Item = &MemberId> {
         self.approvers.iter().flat_map(|named| &named.users).chain(&self.quorum.required_user_ids)

@@ -53,7 +53,8 @@ fn member_checkboxes(form: FormHandle, members: Vec<MemberView>, selected: Vec<S
 /// A picked member is submitted by email address, because IDs would double the size of the suggestions.
 fn member_picker(form: FormHandle, members: Vec<MemberView>, values: &[String]) -> AnyView {
     let values = BTreeSet::from_iter(values);
-    let (mut selected, mut suggestions) = (Vec::new(), Vec::new());
+    let mut selected = Vec::new();
+    let mut suggestions = Vec::new();
     for MemberView { id, name, email, active, .. } in members {
         let id = id.to_string();
         if values.contains(&id) || values.contains(&email) {

@@ -1,9 +1,8 @@
 //! The policy editor's form fields, and their conversion to a policy.
 
-use crate::form::parse_number;
+use crate::form::{append_people, parse_number};
 use governance::Scope;
 use governance::organization::labels::parse_multi_valued;
-use governance::organization::people;
 use governance::policy::conditions::Weekday;
 use governance::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};
 use governance::policy::labels::LabelValues;
@@ -243,12 +242,6 @@ fn parse_promotion_rule(environments: &str, soak_minutes: &str) -> Option<Promot
 
 /// The value used for a number that can't be parsed. Every numeric field rejects it during validation.
 const INVALID_NUMBER: i64 = -1;
-
-/// Appends the people in `typed`, which can be pasted from an email client.
-pub fn append_people(mut list: Vec<String>, typed: &str) -> Vec<String> {
-    list.extend(people::parse_people_list(typed));
-    list
-}
 
 /// Appends the comma-separated names in `typed`.
 pub fn append_names(mut list: Vec<String>, typed: &str) -> Vec<String> {

@@ -389,7 +389,9 @@ fn find_gap(
     let asks = !quorum.asks_for_nothing();
     // A policy that requires no approvals still says who can stop its cool-off.
     let lost_watcher = || {
-        strict.template.cool_off().filter(|_| !asks)?;
+        if asks || strict.template.cool_off().is_none() {
+            return None;
+        }
         let watchers = eligible(strict.policy, None, roster);
         let mut lost =
             watchers.filter(|(member, _)| !eligibility(lenient.policy, member.id, None, roster).is_eligible());

@@ -55,7 +55,7 @@ impl<'a> PreparedPolicy<'a> {
 
         // Many policies ask for the same approvals. A cached search costs its steps again, so that no later result
         // depends on what was cached.
-        let question = (policy.template.approvers.clone(), policy.template.quorum.clone(), budget.is_exhausted());
+        let question = (policy.template.approval_rules(), budget.is_exhausted());
         let ((eligible, smallest_approvers), steps) = roster.caches().recent.get_or_compute(question, |_| {
             if budget.is_exhausted() { (search(budget), 0) } else { SearchBudget::measure(search) }
         });

@@ -4,7 +4,7 @@ use super::condition_terms::ConditionTerms;
 use super::targets::distinct_targets;
 use crate::organization::action::Action;
 use crate::organization::resources::Resources;
-use crate::policy::{Place, Scope, Template};
+use crate::policy::{Place, Template};
 use std::collections::BTreeSet;
 
 /// Returns the actions for which a request can match the policy, if it's bound to the resources `places`. A binding to
@@ -15,12 +15,8 @@ pub fn protected_actions(template: &Template, places: &BTreeSet<Place>, resource
     if places.contains(&Place::Organization) {
         return possible.collect();
     }
-    // A request can name any cluster together with an environment that has none.
-    let has_cluster = places.iter().any(|place| place.scope() == Scope::Cluster);
-    let unhosted = resources.environments().filter(|environment| has_cluster && environment.cluster.is_none());
-    let environments = Place::environments_in(places, resources).chain(unhosted);
     let terms = ConditionTerms::from_conditions([&template.conditions]);
-    let mut covered = distinct_targets(resources, environments, places, &terms);
+    let mut covered = distinct_targets(resources, places, &terms);
     covered.retain(|target| {
         Place::for_target(target, resources).any(|place| places.contains(&place))
             && template.conditions.matches_target(target, resources)

@@ -74,11 +74,7 @@ impl<'a> Space<'a> {
         let zones = conditions.clone().filter(timed).map(|conditions| conditions.zone(organization_zone));
         let zones: BTreeMap<&str, Tz> = zones.map(|zone| (zone.name(), zone)).collect();
         let zones: Vec<Tz> = zones.into_values().collect();
-        // A request can combine a bound cluster with any environment that has none.
-        let binds_cluster = places.iter().any(|place| place.scope() == Scope::Cluster);
-        let everywhere = BTreeSet::from([Place::Organization]);
-        let environments = Place::environments_in(if binds_cluster { &everywhere } else { places }, resources);
-        let targets = distinct_targets(resources, environments, places, &ConditionTerms::from_conditions(conditions));
+        let targets = distinct_targets(resources, places, &ConditionTerms::from_conditions(conditions));
         let targets_where =
             |predicate: &dyn Fn(&Target) -> bool| bits_where(targets.len(), |target| predicate(&targets[target]));
         let known: Vec<&Definition> = resources.actions().all().collect();

@@ -10,12 +10,11 @@ use uuid::Uuid;
 
 /// Returns one target from each class of equivalent targets. Equivalent targets are within the same bound resources
 /// (`places`), agree on the names and labels that conditions mention, and are valid for the same actions. Of the
-/// environments, only the given ones count.
+/// environments, only those count that a request in those resources can name.
 ///
 /// A target can combine resources: a project with a cluster, or an unhosted environment with a cluster.
-pub(super) fn distinct_targets<'a>(
+pub(super) fn distinct_targets(
     resources: &Resources,
-    environments: impl Iterator<Item = &'a Environment>,
     places: &BTreeSet<Place>,
     mentioned: &ConditionTerms,
 ) -> Vec<Target> {
@@ -23,12 +22,17 @@ pub(super) fn distinct_targets<'a>(
     let labels = |target: &Target| mentioned.label_values(&resources.labels_at(target));
     let on_cluster = |cluster: &Cluster| Target { cluster: Some(cluster.id), ..Target::ORGANIZATION };
 
+    let binds_cluster = places.iter().any(|place| place.scope() == Scope::Cluster);
+    let reachable = resources.environments().filter(|environment| {
+        Place::any_contains(places, environment) || (binds_cluster && environment.cluster.is_none())
+    });
+
     let projects = first_per_key(resources.projects(), |project| bound_place(Place::Project(project.id)));
     let clusters = first_per_key(resources.clusters(), |cluster| {
         let name = mentioned.mentioned_name(cluster.environment.as_deref());
         (bound_place(Place::Cluster(cluster.id)), name, labels(&on_cluster(cluster)))
     });
-    let environments = first_per_key(environments, |environment| {
+    let environments = first_per_key(reachable, |environment| {
         let hosted = environment.cluster.map(|cluster| bound_place(Place::Cluster(cluster)));
         let bound_places =
             (bound_place(Place::Project(environment.project)), bound_place(Place::Environment(environment.id)));

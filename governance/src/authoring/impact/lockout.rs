@@ -14,7 +14,7 @@ use crate::organization::people::Roster;
 use crate::organization::resources::Target;
 use crate::policy::clocks::ZoneDatabase;
 use crate::policy::next_days::{Span, next_days};
-use crate::policy::{Change, ChangeSet, Conditions, Policy, PolicySet, Template};
+use crate::policy::{Change, ChangeSet, Conditions, Policy, PolicySet};
 use crate::timing::zone::Tz;
 
 /// The number of days to check. Eight days cover every hour of the week, whatever the current time is.
@@ -149,9 +149,7 @@ fn has_total_lockout(facts: &Facts, now: Timestamp) -> bool {
 /// Explains why no one's request for the action could be approved. Returns `None` if someone's could, or if no one can
 /// request the action.
 fn unapprovable_reasons(policy: &Policy, action: Action, roster: &Roster) -> Option<Vec<String>> {
-    let Template { approvers, quorum, requester_can_approve, .. } = &policy.template;
-    let question = (approvers.clone(), quorum.clone(), *requester_can_approve, action);
-    roster.caches().recent.get_or_compute(question, |_| {
+    roster.caches().recent.get_or_compute((policy.template.approval_rules(), action), |_| {
         let pool = ApproverSupply::new(policy, roster);
         let requesters = roster.members().map(|member| member.id).filter(|id| roster.can_request(*id, action));
         let mut first = None;

@@ -190,7 +190,7 @@ pub fn impact(before: &Roster, after: &Roster, set: &PolicySet, requests: &[Requ
     // Each team's policy can ask for the same approvals, and an open one has every member to count.
     let mut answers: Vec<(_, Vec<String>)> = Vec::new();
     for policy in set.policies.iter().filter(|policy| enforced.contains(&policy.id)) {
-        let rules = (&policy.template.quorum, &policy.template.approvers, policy.template.requester_can_approve);
+        let rules = policy.template.approval_rules();
         let reasons = match answers.iter().find(|(known, _)| *known == rules) {
             Some((_, reasons)) => reasons.clone(),
             None => {

@@ -73,13 +73,14 @@ impl Place {
         places: &BTreeSet<Self>,
         resources: &'a Resources,
     ) -> impl Iterator<Item = &'a super::Environment> {
-        let is_everywhere = places.contains(&Self::Organization);
-        resources.environments().filter(move |environment| {
-            is_everywhere
-                || places.contains(&Self::Project(environment.project))
-                || places.contains(&Self::Environment(environment.id))
-                || environment.cluster.is_some_and(|id| places.contains(&Self::Cluster(id)))
-        })
+        resources.environments().filter(|environment| Self::any_contains(places, environment))
+    }
+
+    pub(crate) fn any_contains(places: &BTreeSet<Self>, environment: &super::Environment) -> bool {
+        places.contains(&Self::Organization)
+            || places.contains(&Self::Project(environment.project))
+            || places.contains(&Self::Environment(environment.id))
+            || environment.cluster.is_some_and(|id| places.contains(&Self::Cluster(id)))
     }
 
     pub fn exists(&self, resources: &Resources) -> bool {

@@ -1,5 +1,6 @@
 //! A request's quorum as it stood when the request was claimed or ended.
 
+use crate::evaluation::ApproverPool;
 use crate::facts::Facts;
 use crate::ids::{MemberId, OrgRoleId, TeamId, TemplateId};
 use crate::organization::grants::Insiders;
@@ -42,6 +43,18 @@ struct EligibleApprovers {
     count: usize,
 }
 
+impl EligibleApprovers {
+    /// Cached, because a change to many policies needs them all, and most have the same approvers.
+    fn new(policy: &Policy, pool: &ApproverPool) -> Self {
+        let question = (policy.template.approval_rules(), pool.requesters());
+        pool.roster().caches().recent.get_or_compute(question, |_| {
+            let mut all = pool.eligible(policy).map(|(member, _)| member.id);
+            let members = Vec::from_iter(all.by_ref().take(MAX_NAMED_APPROVERS));
+            Self { count: members.len() + all.count(), members }
+        })
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 struct Membership {
     id: MemberId,
@@ -71,20 +84,7 @@ impl QuorumSnapshot {
         let bindings = request.matched.iter().flat_map(|matched| &matched.bindings);
 
         let pool = request.approver_pool(roster);
-        // A change to many policies needs them all, and most have the same approvers.
-        let mut known: Vec<(_, EligibleApprovers)> = Vec::new();
-        let eligible = |policy: &Policy| {
-            let Template { approvers, quorum, requester_can_approve, .. } = &policy.template;
-            let rules = (approvers.clone(), quorum.clone(), *requester_can_approve);
-            if let Some((_, found)) = known.iter().find(|(other, _)| *other == rules) {
-                return (policy.id, found.clone());
-            }
-            let mut all = pool.eligible(policy).map(|(member, _)| member.id);
-            let members = Vec::from_iter(all.by_ref().take(MAX_NAMED_APPROVERS));
-            let found = EligibleApprovers { count: members.len() + all.count(), members };
-            known.push((rules, found.clone()));
-            (policy.id, found)
-        };
+        let eligible = |policy: &Policy| (policy.id, EligibleApprovers::new(policy, &pool));
         let enforced = request.enforced().map(|matched| &matched.policy);
 
         Self {

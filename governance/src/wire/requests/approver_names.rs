@@ -49,7 +49,7 @@ struct NamesJson {
 
 impl NamesJson {
     fn for_policy(policy: &Policy, pool: &ApproverPool) -> Arc<Self> {
-        let question = (policy.template.approvers.clone(), policy.template.quorum.clone());
+        let question = policy.template.approval_rules();
         pool.roster().caches().recent.get_or_compute(question, |_| Arc::new(Self::new(&all_approvers(policy, pool))))
     }
 

@@ -66,7 +66,7 @@ impl RequestView {
         now: Timestamp,
     ) -> Self {
         let pool = request.approver_pool(&facts.roster);
-        let view = Self::without_approvers(request, media_type, facts, viewer, base_url, now);
+        let view = Self::without_approvers(request, &pool, media_type, facts, viewer, base_url, now);
         view.with_each_policy(request, |progress, policy| {
             progress.away = Absence::for_policy(policy, pool.requesters(), &request.reviews, pool.roster());
         })
@@ -83,7 +83,7 @@ impl RequestView {
         now: Timestamp,
     ) -> Self {
         let pool = request.approver_pool(&facts.roster);
-        let view = Self::without_approvers(request, media_type, facts, viewer, base_url, now);
+        let view = Self::without_approvers(request, &pool, media_type, facts, viewer, base_url, now);
         view.with_each_policy(request, |progress, policy| {
             let others = request.enforced().map(|other| &other.policy).filter(|other| other.id != policy.id);
             let common = |other: &Policy| {
@@ -107,6 +107,7 @@ impl RequestView {
 
     fn without_approvers(
         request: &Request,
+        pool: &ApproverPool,
         media_type: Option<String>,
         facts: &Facts,
         viewer: Viewer,
@@ -115,10 +116,9 @@ impl RequestView {
     ) -> Self {
         let state = request.state_at(now);
         let roster = &facts.roster;
-        let pool = request.approver_pool(roster);
         let progress = |enforced: bool| {
             let of_mode = request.matched.iter().filter(|matched| matched.enforced() == enforced);
-            of_mode.map(|matched| PolicyProgress::new(matched, request, &pool, facts)).collect()
+            of_mode.map(|matched| PolicyProgress::new(matched, request, pool, facts)).collect()
         };
         let reviews = request.reviews.iter().map(|review| ReviewView::new(review, roster));
         let is_held = state == StateName::Approved && request.is_held_by_restore(facts);
@@ -358,8 +358,7 @@ pub(super) fn all_approvers(policy: &Policy, pool: &ApproverPool) -> Arc<[Ref]> 
     if policy.template.quorum.asks_for_nothing() {
         return Arc::default();
     }
-    let question = (policy.template.approvers.clone(), policy.template.quorum.clone());
-    roster.caches().recent.get_or_compute(question, |_| {
+    roster.caches().recent.get_or_compute(policy.template.approval_rules(), |_| {
         eligible(policy, None, roster).map(|(member, _)| Ref::new(member.id.0, &member.name)).collect()
     })
 }

@@ -27,14 +27,14 @@ impl RequestView {
             settings: Settings { timezone: snapshot.zone, ..Settings::default() },
             ..today.clone()
         });
-        let then = then.map(|then| (request.approver_pool(&then.roster), then));
+        let pool = then.as_ref().map(|then| request.approver_pool(&then.roster));
         let was_met = request.session.is_none() && (basis.is_some() || request.state.claim().is_some());
         let enforced = self.policies.iter_mut().zip(request.enforced());
         let observed = self.observed.iter_mut().zip(request.matched.iter().filter(|matched| !matched.enforced()));
         for (progress, matched) in enforced.chain(observed) {
             let eligible_count = progress.eligible_count.map(|_| 0);
-            match snapshot.zip(then.as_ref()) {
-                Some((snapshot, (pool, then))) => {
+            match snapshot.zip(pool.as_ref()).zip(then.as_ref()) {
+                Some(((snapshot, pool), then)) => {
                     *progress = PolicyProgress::from_snapshot(matched, request, snapshot, pool, then)
                 }
                 None if was_met && matched.enforced() => progress.mark_met(request),

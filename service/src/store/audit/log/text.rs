@@ -74,7 +74,8 @@ async fn search_stubs(
     roster: &Roster,
     names: u64,
 ) -> Result<Vec<EventView>, Error> {
-    let (resources, trigrams) = (&facts::resources(tx, organization).await?, &tx.read_caches()?.trigrams);
+    let resources = &facts::resources(tx, organization).await?;
+    let trigrams = &tx.read_caches()?.trigrams;
     let requests = request_words(tx, stubs.iter().filter_map(|stub| stub.request_id).collect()).await?;
     let token_ids = stubs.iter().filter_map(|stub| stub.token_id).collect();
     let tokens: BTreeMap<Uuid, String> =

@@ -292,9 +292,8 @@ pub(crate) async fn with_open_requests_in_any_tx<T>(
     if tx.is_read_only() {
         return with_open_requests(tx, organization, work).await;
     }
-    let (row, mut loaded) = (snapshot(tx, organization).await?.row, OpenRequests::default());
-    OpenRequestsDelta::load(tx, &row, &loaded).await?.apply_to(&mut loaded);
-    Ok(work(&loaded))
+    let row = snapshot(tx, organization).await?.row;
+    Ok(work(&bring_up_to_date(tx, &row, OpenRequests::default()).await?))
 }
 
 /// Like [`with_open_requests_in_any_tx`], but a write transaction that has recorded nothing yet updates a copy of the
@@ -305,9 +304,18 @@ pub(crate) async fn with_open_requests_before_change<T>(
     work: impl FnOnce(&OpenRequests) -> T,
 ) -> Result<T, Error> {
     let locked = tx.locked_snapshot(organization).filter(|_| !tx.has_changed(organization));
-    let Some(Snapshot { row, .. }) = locked else { return with_open_requests_in_any_tx(tx, organization, work).await };
+    let Some(Snapshot { row, .. }) = locked else {
+        return with_open_requests_in_any_tx(tx, organization, work).await;
+    };
     let cached = lock(&tx.open_requests_cache().entry(organization)).requests.clone();
-    let mut copy = Arc::unwrap_or_clone(cached);
-    OpenRequestsDelta::load(tx, row, &copy).await?.apply_to(&mut copy);
-    Ok(work(&copy))
+    Ok(work(&bring_up_to_date(tx, row, Arc::unwrap_or_clone(cached)).await?))
+}
+
+async fn bring_up_to_date(
+    tx: &Tx,
+    row: &organizations::Model,
+    mut requests: OpenRequests,
+) -> Result<OpenRequests, Error> {
+    OpenRequestsDelta::load(tx, row, &requests).await?.apply_to(&mut requests);
+    Ok(requests)
 }

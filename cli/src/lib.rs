@@ -100,7 +100,7 @@ struct Streams<'a> {
     err: &'a mut dyn Write,
     /// Whether `err` is an interactive terminal that supports cursor movement.
     is_terminal: bool,
-    /// Whether `out` is a terminal. What goes to a pipe keeps its released form, because programs read it.
+    /// Whether `out` is a terminal. What goes to a pipe has a stable form, because programs read it.
     has_reader: bool,
     flags: Flags,
 }

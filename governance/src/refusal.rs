@@ -106,7 +106,7 @@ impl Violation {
         Self { until: Some(until), ..Self::new("too-early", message, Some(policy)) }
     }
 
-    /// Another request for the target goes first. The code is one that earlier releases of the command wait for.
+    /// Another request for the target goes first. The code is that of a wait, so that clients keep waiting.
     pub(crate) fn queued(behind: Predecessor) -> Self {
         let message = match behind {
             Predecessor::Waiting(number) => t!(timing.behind_waiting, number),
@@ -182,7 +182,7 @@ impl Violation {
         Self::new("environment-frozen", format!("{} is frozen{because}", environment.name), None)
     }
 
-    /// The request opened during a freeze. The code is one that earlier releases of the command wait for.
+    /// The request opened during a freeze. The code is that of a wait, so that clients keep waiting.
     pub(crate) fn awaits_break_glass() -> Self {
         Self::new("environment-frozen", t!(timing.awaits_break_glass), None)
     }

@@ -66,7 +66,7 @@ async fn last_month_filter_and_its_export_list_the_same_sessions() {
     assert_eq!(listed_session_ids(&page).len(), 1);
     let table = find_link(&page, "/api/v1/break-glass-sessions/export?").expect("a link to the table");
     assert_eq!(browser.get(&table).await.text().lines().count(), 2, "{table}");
-    // URLs from an earlier release still open the list.
+    // The list ignores an unknown parameter.
     browser.get("/break-glass?owing=1767787200000000_0193a5f0-0000-7000-8000-000000000000").await.assert_status_ok();
     assert!(browser.get("/break-glass?status=late").await.text().contains("“late” is not a state of a session"));
     let reversed = browser.get("/break-glass?from=2020-01-02&until=2020-01-01").await.text();

@@ -36,7 +36,7 @@ enum Command {
     End(revoke::Args),
     #[command(about = t!(help.break_glass_status_about))]
     List(status::Args),
-    // The released names of `end` and `list`.
+    // Other names for `end` and `list`.
     #[command(about = t!(help.break_glass_revoke_about), hide = true)]
     Revoke(revoke::Args),
     #[command(about = t!(help.break_glass_status_about), hide = true)]

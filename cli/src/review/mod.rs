@@ -27,7 +27,7 @@ enum Command {
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     match &args.command {
-        // Scripts for earlier releases can run these on a terminal, and expect no new question.
+        // Scripts can run these on a terminal, and expect no other question.
         Command::Approve(args) => verdict::run(Verdict::Approve, &args.asking_only_with_reason(), streams),
         Command::Reject(args) => verdict::run(Verdict::Reject, &args.without_question(), streams),
     }

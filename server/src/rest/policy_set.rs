@@ -52,7 +52,7 @@ struct ApplyQuery {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 struct ExportQuery {
-    /// Whether to include the `environments` of schedules. Commands up to 0.4.0 can't read them.
+    /// Whether to include the `environments` of schedules.
     #[serde(default)]
     #[param(required = false)]
     limits: bool,

@@ -183,8 +183,8 @@ impl Run<'_> {
         let Enforcement { tx, asked, blank, facts, now, .. } = self.step;
         let base = requests::read(tx, Reader::system(blank.organization), comparison.base.id, *now).await?;
         let approvers = request.approvals().map(|approval| Recipient::member(approval.by));
-        // An approver can also have decided from a message in a channel. A Helm release has always assumed that, and an
-        // upgrade loosens no gate.
+        // An approver can also have decided from a message in a channel. A Helm release always assumes that. A sync
+        // does so only if a review came from a chat app.
         let needs_channel =
             syncs::revision(&asked.change).is_none() || request.reviews.iter().any(|review| review.via.is_some());
         let mut readers = approvers.chain(needs_channel.then_some(Recipient::CHANNEL));

@@ -18,7 +18,7 @@ pub use bind::BindTargetsPage;
 pub(crate) use board::board_table;
 pub(crate) use frame::{PROTECTION_URL, gaps_title};
 
-/// `/environments` has two tabs. Only Protection has an action or a selection, which links of earlier releases have too.
+/// `/environments` has two tabs. Only Protection has an action or a selection.
 #[component]
 pub fn EnvironmentsPage() -> impl IntoView {
     if page::query("action").is_some() || page::query("target").is_some() {

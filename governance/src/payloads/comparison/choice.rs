@@ -80,7 +80,7 @@ pub fn choose_base(release: &ReleaseOutline, past: &[PastRelease]) -> Result<Cho
     })
 }
 
-/// A leg that never succeeded follows the deployments without one, such as those of an older command.
+/// A leg that never succeeded follows the deployments without one.
 fn of_same_leg<'p>(release: &ReleaseOutline, mut past: Vec<&'p PastRelease>) -> Vec<&'p PastRelease> {
     if release.leg.is_none() {
         // Any leg can have replaced what came before it.

@@ -1,4 +1,4 @@
-//! Finds the legs of a matrix in reasons. Commands before 0.6.0 name their leg only there: `[eu] Fix checkout`.
+//! Finds the legs of a matrix in reasons. A request without a leg can name one there: `[eu] Fix checkout`.
 
 use super::{BaseDoubt, ChosenBase, PastRelease, choose_base};
 use crate::payloads::change_summary::ReleaseOutline;

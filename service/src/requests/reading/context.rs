@@ -82,7 +82,7 @@ pub(in crate::requests) async fn load_context(
     let parts = same_run::other_parts(tx, reader, &current.loaded, now).await?;
     context.same_run = parts.iter().rev().map(|part| run_view(part, facts, now)).collect();
     context.credentials = issued_credentials::find(tx, request).await?;
-    // Earlier commands can't read a person's `review` in `credentials`.
+    // Clients expect only a job's tokens in `credentials`.
     context.role = context.credentials.take_if(|issued| issued.review.is_for_person());
     if state.is_open() {
         context.other_part = superseding::find_other_part(tx, &current.loaded, now).await?;

@@ -122,7 +122,7 @@ mod tests {
         assert!(matches!(tx.commit().await, Err(Error::Internal(_))));
     }
 
-    /// A plan that depends on a bound value is made anew on every run, which can take 40 times as long as the query.
+    /// A plan that depends on a bound value is made anew on every run, which can take far longer than the query.
     #[tokio::test]
     async fn sqlite_plans_without_the_bound_values() {
         let store = Store::connect("sqlite::memory:").await.unwrap();

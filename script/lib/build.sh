@@ -1,7 +1,7 @@
 # Builds the site and its server. Sourced after common.sh and tools.sh.
 
 # The files that the server and its site are built from.
-SOURCES=(.cargo CHANGELOG.md Cargo.lock Cargo.toml admission app changelog docs frontend governance messages migration package-lock.json public reader rust-toolchain.toml server service style words)
+SOURCES=(.cargo CHANGELOG.md Cargo.lock Cargo.toml admission app docs frontend governance messages migration package-lock.json public reader rust-toolchain.toml server service style words)
 
 # npm_packages FOLDER COMMAND: installs the folder's npm packages if its lock file has changed.
 npm_packages() {

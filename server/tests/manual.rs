@@ -30,13 +30,11 @@ async fn everyone_can_read_and_search_the_manual() {
 async fn menu_unfolds_the_start_and_the_pages_own_group() {
     let site = site().await;
     let browser = site.browser();
-    let page = dom_query::Document::from(browser.get("/docs/older-releases").await.text());
+    let page = dom_query::Document::from(browser.get("/docs/changelog").await.text());
     let unfolded = page.select(".manual-contents details[open] > summary");
     let unfolded = Vec::from_iter(unfolded.iter().map(|summary| summary.text().trim().to_owned()));
     assert_eq!(unfolded, ["Start", "Operation"]);
-    for (name, is_listed) in [("rules", true), ("changelog", true), ("older-releases", false)] {
-        assert_eq!(page.select(&format!(".manual-contents a[href='/docs/{name}']")).exists(), is_listed, "{name}");
-    }
+    assert!(page.select(".manual-contents details:not([open]) a[href='/docs/rules']").exists());
 }
 
 #[tokio::test]

@@ -123,8 +123,6 @@ pub const SOURCES: &[PageSource] = sources! {
         "docs/operation/performance.md" => t!(manual.performance),
         "docs/operation/compatibility.md" => t!(manual.compatibility),
         "CHANGELOG.md" => t!(manual.changelog),
-        "changelog/changed-results.md" => t!(manual.changed_results),
-        "changelog/older-releases.md" => t!(manual.older_releases),
     }
     t!(manual.group_reference) => {
         "docs/reference/rules.md" => t!(manual.rules),
@@ -141,9 +139,6 @@ pub const SOURCES: &[PageSource] = sources! {
         "docs/reference/payload-digest.md" => t!(manual.payload_digest),
     }
 };
-
-/// The pages that the table of contents leaves out. Readers reach them from the changelog.
-pub(super) const UNLISTED: &[&str] = &["changelog/changed-results.md", "changelog/older-releases.md"];
 
 /// The images and example files that the pages refer to.
 pub const FILES: &[ManualAsset] = files! {
@@ -195,7 +190,7 @@ mod tests {
     fn every_file_of_the_docs_is_in_the_manual() {
         let repository = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
         let mut missing = BTreeSet::new();
-        let mut folders = vec!["docs".to_owned(), "changelog".to_owned()];
+        let mut folders = vec!["docs".to_owned()];
         while let Some(folder) = folders.pop() {
             for entry in fs::read_dir(repository.join(&folder)).unwrap().map(Result::unwrap) {
                 let path = format!("{folder}/{}", entry.file_name().to_str().unwrap());

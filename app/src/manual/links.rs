@@ -3,8 +3,7 @@
 use std::collections::HashSet;
 
 /// The folders whose files are served by their name alone, so that a file can move without breaking links.
-const FLAT_FOLDERS: [&str; 6] =
-    ["changelog", "docs/guides", "docs/images", "docs/operation", "docs/reference", "docs/start"];
+const FLAT_FOLDERS: [&str; 5] = ["docs/guides", "docs/images", "docs/operation", "docs/reference", "docs/start"];
 
 /// Returns the URL path at which a repository file is served, or `None` if it isn't part of the manual.
 pub fn url_for_path(path: &str) -> Option<String> {
@@ -75,7 +74,6 @@ mod tests {
             ("../integrations/", "docs/reference/cli.md", Some("/docs/integrations")),
             ("../integrations/tekton.yaml", "docs/reference/cli.md", Some("/docs/integrations/tekton.yaml")),
             ("docs/reference/cli.md", "CHANGELOG.md", Some("/docs/cli")),
-            ("changelog/older-releases.md", "CHANGELOG.md", Some("/docs/older-releases")),
             ("../../CHANGELOG.md", "docs/reference/cli.md", Some("/docs/changelog")),
             ("../README.md", "docs/reference/cli.md", Some("/docs")),
             ("#words", "docs/reference/cli.md", Some("#words")),

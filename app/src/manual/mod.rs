@@ -16,7 +16,7 @@ pub use files::{FILES, ManualAsset};
 pub use help::help_url;
 pub use search::{ManualSearchHit, search};
 
-use files::{PageSource, SOURCES, UNLISTED};
+use files::{PageSource, SOURCES};
 
 /// A rendered page of the manual.
 #[derive(Debug)]
@@ -27,8 +27,6 @@ pub struct DocPage {
     pub group: &'static str,
     /// The page's title in the table of contents.
     pub title: &'static str,
-    /// Whether the table of contents has the page.
-    pub is_listed: bool,
     /// The page's first sentence.
     pub summary: String,
     /// The content below the page's heading.
@@ -74,8 +72,7 @@ impl DocPage {
     fn new(source: &PageSource, text: &str) -> Self {
         let html::RenderedMarkdown { summary, html, sections } = html::render(text, source.path);
         let address = links::url_for_path(source.path).unwrap_or_default();
-        let is_listed = !UNLISTED.contains(&source.path);
-        Self { address, group: source.group, title: source.title, is_listed, summary, html, sections }
+        Self { address, group: source.group, title: source.title, summary, html, sections }
     }
 
     /// Returns the page's heading, which can be longer than its title.

@@ -9,8 +9,8 @@ use super::{DocPage, Section};
 const USUAL_SECTION_WORDS: f64 = 150.0;
 /// Words in fewer sections count as about equally rare, so that a question's incidental word can't outweigh its subject.
 const RARE_SECTIONS: usize = 15;
-/// The pages about past releases, which rarely answer a question.
-const HISTORY: [&str; 3] = ["/docs/changelog", "/docs/changed-results", "/docs/older-releases"];
+/// The page about past releases, which rarely answers a question.
+const CHANGELOG: &str = "/docs/changelog";
 const MAX_RESULTS: usize = 20;
 const EXCERPT_WORDS: usize = 36;
 const WORDS_BEFORE_MATCH: usize = 6;
@@ -63,7 +63,7 @@ fn likeness(heading: &str, query: &str) -> f64 {
 }
 
 fn page_weight(page: &DocPage) -> f64 {
-    if HISTORY.contains(&page.address.as_str()) {
+    if page.address == CHANGELOG {
         0.2
     } else if page.group == t!(manual.group_reference) {
         0.7

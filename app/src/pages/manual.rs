@@ -68,7 +68,7 @@ fn Manual(
 ) -> impl IntoView {
     let groups = groups().enumerate().map(|(position, (group, pages))| {
         let is_unfolded = position == 0 || pages.iter().any(|page| page.address == open);
-        let links = pages.iter().filter(|page| page.is_listed).map(|page| {
+        let links = pages.iter().map(|page| {
             let current = (page.address == open).then_some("page");
             view! { <li><a href=page.address.as_str() aria-current=current>{page.title}</a></li> }
         });
@@ -103,7 +103,7 @@ fn breadcrumbs() -> Vec<Crumb> {
 #[component]
 fn Overview() -> impl IntoView {
     let groups = groups().map(|(group, pages)| {
-        let pages = pages.iter().filter(|page| page.is_listed).map(|page| {
+        let pages = pages.iter().map(|page| {
             view! {
                 <li>
                     <a class="link" href=page.address.as_str()>{page.title}</a>

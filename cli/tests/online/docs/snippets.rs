@@ -16,7 +16,7 @@ pub struct DocSnippet {
     pub jobs: Vec<String>,
 }
 
-const PAGE_FOLDERS: [&str; 5] = ["docs/start", "docs/guides", "docs/operation", "docs/reference", "changelog"];
+const PAGE_FOLDERS: [&str; 4] = ["docs/start", "docs/guides", "docs/operation", "docs/reference"];
 
 fn pages() -> impl Iterator<Item = String> {
     let pages_in = |folder| file_names(folder).into_iter().map(move |name| format!("{folder}/{name}"));

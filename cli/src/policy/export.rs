@@ -18,8 +18,7 @@ pub struct Args {
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let result = Client::new(&args.server)
-        .and_then(|client| client.get::<PolicyFile>("/policy-set/file", &[("limits", "true")]));
+    let result = Client::new(&args.server).and_then(|client| client.get::<PolicyFile>("/policy-set/file", &[]));
     match value_or_status(result, streams)? {
         Err(status) => return Ok(status),
         Ok(file) if args.output == OutputFormat::Json => write_json(streams.out, &file)?,

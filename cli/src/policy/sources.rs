@@ -2,9 +2,8 @@
 
 use crate::client::CliFailure;
 use crate::input::{MAX_POLICY_FILE_BYTES, display_name, read_text};
-use crate::output::{BOLD, RED, YELLOW};
+use crate::output::{BOLD, RED};
 use crate::{Streams, exit, value_or_status};
-use anstyle::Style;
 use governance::FieldError;
 use governance::authoring::policy_file::PolicyFile;
 use governance::support::yaml;
@@ -27,7 +26,7 @@ struct SourceFile {
 }
 
 impl PolicySources {
-    /// Reads the files and prints their warnings and errors. Returns `None` if any file can't be read or parsed.
+    /// Reads the files and prints their errors. Returns `None` if any file can't be read or parsed.
     pub fn read(files: &[String], err: &mut dyn Write) -> io::Result<Option<Self>> {
         let mut sources = Self { files: Vec::new(), merged: PolicyFile::default() };
         let mut readable = true;
@@ -42,15 +41,10 @@ impl PolicySources {
                 }
             };
             match PolicyFile::read(&text) {
-                Ok(read) => {
-                    for warning in PolicyFile::warnings(&text) {
-                        print_diagnostic(WARNING, &name, &warning, err)?;
-                    }
-                    sources.add(name, &text, read);
-                }
+                Ok(read) => sources.add(name, &text, read),
                 Err(problem) => {
                     readable = false;
-                    print_diagnostic(ERROR, &name, &problem, err)?;
+                    print_problem(&name, &problem, err)?;
                 }
             }
         }
@@ -99,12 +93,7 @@ impl PolicySources {
             match self.locate_field(&error.field) {
                 Some((source, field)) => {
                     let error = FieldError { field, message: error.message.clone() };
-                    print_diagnostic(
-                        ERROR,
-                        &source.name,
-                        &yaml::Problem::from_field_error(&source.positions, &error),
-                        err,
-                    )?;
+                    print_problem(&source.name, &yaml::Problem::from_field_error(&source.positions, &error), err)?;
                 }
                 None => {
                     writeln!(err, "{RED}{}{RED:#}: {BOLD}{}{BOLD:#}: {}", t!(common.error), error.field, error.message)?
@@ -130,19 +119,8 @@ impl PolicySources {
     }
 }
 
-/// The style and label of a diagnostic.
-type Severity = (Style, &'static str);
-
-const ERROR: Severity = (RED, t!(common.error));
-const WARNING: Severity = (YELLOW, t!(common.warning));
-
-fn print_diagnostic(
-    (style, label): Severity,
-    name: &str,
-    problem: &yaml::Problem,
-    err: &mut dyn Write,
-) -> io::Result<()> {
+fn print_problem(name: &str, problem: &yaml::Problem, err: &mut dyn Write) -> io::Result<()> {
     let yaml::Problem { line, column, field, message, .. } = problem;
     let field = if field.is_empty() { String::new() } else { format!("{field}: ") };
-    writeln!(err, "{style}{label}{style:#}: {BOLD}{name}{BOLD:#}:{line}:{column}: {field}{message}")
+    writeln!(err, "{RED}{}{RED:#}: {BOLD}{name}{BOLD:#}:{line}:{column}: {field}{message}", t!(common.error))
 }

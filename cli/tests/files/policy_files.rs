@@ -31,7 +31,7 @@ fn export_is_printed_as_yaml_or_json() {
         (output.status.code(), stdout_text(&output).as_str(), stderr_text(&output).as_str()),
         (Some(0), yaml, "")
     );
-    assert!(calls[0].head.starts_with("get /api/v1/policy-set/file?limits=true http/1.1"), "{}", calls[0].head);
+    assert!(calls[0].head.starts_with("get /api/v1/policy-set/file http/1.1"), "{}", calls[0].head);
     assert!(calls[0].head.contains("authorization: bearer csn_secret"));
     let (output, _) = run_against_stub("200 OK", set, &["export", "--output", "json"]);
     assert!(stdout_text(&output).starts_with("{\n  \"policies\": [\n"), "{}", stdout_text(&output));

@@ -115,12 +115,12 @@ fn invalid_values_are_rejected_with_their_position_and_a_fix() {
 }
 
 #[test]
-fn empty_approvers_key_produces_a_warning() {
-    let [doubt] = &PolicyFile::warnings(&policy_yaml("  approvers:\n  # - SRE\n"))[..] else {
-        panic!("expected one warning")
-    };
-    assert_eq!((doubt.line, doubt.field.as_str()), (4, "policies[0].approvers"));
-    assert_eq!(PolicyFile::warnings(&policy_yaml("  approvers: { users: [ana@example.com] }\n")), []);
+fn empty_approvers_key_is_refused() {
+    for lines in ["  approvers:\n  # - SRE\n", "  approvers: null\n", "  approvers: ~\n"] {
+        let problem = PolicyFile::read(&policy_yaml(lines)).unwrap_err();
+        assert_eq!((problem.line, problem.field.as_str()), (4, "policies[0].approvers"), "{lines}");
+    }
+    assert!(PolicyFile::read(&policy_yaml("  approvers: { users: [ana@example.com] }\n")).is_ok());
 }
 
 #[test]

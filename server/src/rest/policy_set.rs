@@ -49,28 +49,17 @@ struct ApplyQuery {
     triggered_by: Option<String>,
 }
 
-#[derive(Debug, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
-struct ExportQuery {
-    /// Whether to include the `environments` of schedules.
-    #[serde(default)]
-    #[param(required = false)]
-    limits: bool,
-}
-
 /// Export the policy file
 ///
 /// Returns a policy file with a stable order and without default values. The file refers to members by email address,
 /// and to everything else by name.
-#[utoipa::path(get, path = "/policy-set/file", tag = "Policy set", params(ExportQuery),
+#[utoipa::path(get, path = "/policy-set/file", tag = "Policy set",
     responses((status = 200, description = "All live policies and schedules, and their bindings", body = PolicyFile)))]
 async fn export_file(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Query(ExportQuery { limits }): Query<ExportQuery>,
 ) -> Result<Json<PolicyFile>, Problem> {
-    let file = files::export(&system, &caller).await?;
-    Ok(Json(if limits { file } else { file.without_limits() }))
+    Ok(Json(files::export(&system, &caller).await?))
 }
 
 /// Export policies and bindings

@@ -167,11 +167,17 @@ async fn policy_file_carries_a_limit_through_a_rename_and_says_when_it_only_keep
     let acme = acme().await;
     create_shop(&acme, Some("production")).await;
     acme.create("/schedules", freeze()).await;
-    let plan = acme.rest.post("/policy-set/plan", acme.rest.get("/policy-set/file").await).await;
+    let exported = acme.rest.get("/policy-set/file").await;
+    assert_eq!(exported["schedules"][0]["environments"], json!(["production"]));
+    assert_eq!(acme.rest.get("/policy-set/file?limits=true").await, exported);
+
+    let mut without_limit = exported.clone();
+    without_limit["schedules"][0].as_object_mut().unwrap().remove("environments");
+    let plan = acme.rest.post("/policy-set/plan", without_limit).await;
     assert_eq!(plan["changes"], json!([]));
     assert_eq!(plan["warnings"][0]["code"], "keeps-limit");
 
-    let renamed = acme.rest.get("/policy-set/file?limits=true").await.to_string().replace("Freeze", "Year end");
+    let renamed = exported.to_string().replace("Freeze", "Year end");
     let mut file: Value = serde_json::from_str(&renamed).unwrap();
     acme.rest.put("/policy-set?prune=true", file.clone()).await;
     assert_eq!([deploy(&acme, "prod").await.0, deploy(&acme, "staging").await.0], [422, 201]);

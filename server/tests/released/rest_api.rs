@@ -9,6 +9,7 @@ const ANNOUNCED: &[&str] = &[
     "POST /members/{id}/password-link: is gone",
     "POST /approval-policies 201.warnings: is gone",
     "POST /approval-policies/{id}/archival 200.warnings: is gone",
+    r#"GET /policy-set/file: the parameter "query":"limits" is gone"#,
 ];
 
 #[derive(Clone, Copy, PartialEq)]

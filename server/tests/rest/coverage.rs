@@ -356,8 +356,8 @@ async fn an_unknown_field_or_parameter_is_refused_everywhere() {
             assert_eq!(errors[0]["field"], "surprise", "{method} {path}");
         }
         let parameters = operation["parameters"].as_array().into_iter().flatten();
-        // These routes ignore unknown parameters, so that clients that send one keep working.
-        let is_strict = path != "/requests/{id}/bound" && path != "/policy-set/file";
+        // This route ignores unknown parameters, so that clients that send one keep working.
+        let is_strict = path != "/requests/{id}/bound";
         if is_strict && parameters.filter(|parameter| parameter["in"] == "query").count() > 0 {
             queries += 1;
             let address = format!("{address}?surprise=1");

@@ -58,7 +58,7 @@ mod report;
 pub use crate::support::yaml::Problem;
 pub use report::{CaseReport, Difference, Report, ReportValue};
 
-use crate::authoring::policy_file::empty_approvers_warnings;
+use crate::authoring::policy_file::check_approvers_have_values;
 use crate::authoring::simulation::dry_run;
 use crate::policy::Policy;
 use crate::support::yaml::{Path, Positions, parse_documents};
@@ -118,6 +118,7 @@ fn run_cases(text: &str, files: &mut [TestedFile], are_tested: &mut bool) -> Res
     let positions = Positions::read(text);
     for read in documents {
         let number = read.number;
+        problems.extend(check_approvers_have_values(text, number, &read.tree).err());
         let mut document = read.value;
         let files = if document.policies.is_empty() { &mut *files } else { &mut [] };
         *are_tested |= !files.is_empty();
@@ -157,7 +158,6 @@ fn run_cases(text: &str, files: &mut [TestedFile], are_tested: &mut bool) -> Res
                 None => report.warnings.push(issue.into_problem(&positions, number)),
             }
         }
-        report.warnings.extend(empty_approvers_warnings(&positions, number, &read.tree));
         // A policy file doesn't have the organization's zone, so the cases could disagree with the server.
         let uses_default_zone =
             |policy: &Policy| policy.template.conditions.limits_time() && policy.template.conditions.timezone.is_none();

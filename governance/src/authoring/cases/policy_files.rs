@@ -27,9 +27,7 @@ impl TestedFile {
     pub fn read(text: &str) -> Self {
         let positions = Positions::read(text);
         match PolicyFile::read(text) {
-            Ok(content) => {
-                Self { positions, content: Some(content), problems: Vec::new(), warnings: PolicyFile::warnings(text) }
-            }
+            Ok(content) => Self { positions, content: Some(content), problems: Vec::new(), warnings: Vec::new() },
             Err(problem) => Self { positions, content: None, problems: vec![problem], warnings: Vec::new() },
         }
     }

@@ -35,7 +35,7 @@ pub use plan::{CurrentVersion, Plan, Planned, Verb};
 pub use schedule_entry::ScheduleEntry;
 pub(crate) use schedules::DeclaredSchedules;
 #[cfg(feature = "cases")]
-pub(crate) use yaml::empty_approvers_warnings;
+pub(crate) use yaml::check_approvers_have_values;
 
 use crate::facts::Facts;
 use crate::organization::action::ActionBody;
@@ -94,20 +94,11 @@ impl PolicyFile {
         }
     }
 
-    /// Leaves out the `environments` of schedules. Applying such a file keeps their limits.
-    #[must_use]
-    pub fn without_limits(mut self) -> Self {
-        for entry in self.schedules.iter_mut().flatten() {
-            entry.environments = None;
-        }
-        self
-    }
-
     /// Returns a digest that identifies the organization's policy state. Files with the same content in the same order
-    /// have the same digest. The limits of schedules don't count.
+    /// have the same digest.
     pub fn digest(&self) -> Digest {
         // Strings, numbers and lists always serialize to JSON.
-        let json = serde_json::to_value(self.clone().without_limits()).unwrap_or_default();
+        let json = serde_json::to_value(self).unwrap_or_default();
         Payload::Json { json: json.into(), before: None }.digest()
     }
 }

@@ -2,7 +2,6 @@
 
 use super::PolicyFile;
 use crate::support::yaml::{Path, Positions, Problem, Tree, parse_documents, write};
-use serde::de::IgnoredAny;
 
 impl PolicyFile {
     /// Parses a file with exactly one document. An error gives the line, column and field.
@@ -11,7 +10,7 @@ impl PolicyFile {
         let mut documents = parse_documents::<Self>(text, empty)?.into_iter();
         let (first, second) = (documents.next(), documents.next());
         match (first, second) {
-            (Some(first), None) => Ok(first.value),
+            (Some(first), None) => check_approvers_have_values(text, first.number, &first.tree).map(|()| first.value),
             (_, Some(second)) => Err(Problem::at(
                 &Positions::read(text),
                 second.number,
@@ -22,30 +21,19 @@ impl PolicyFile {
         }
     }
 
-    /// Returns warnings about content that's valid but probably unintended.
-    pub fn warnings(text: &str) -> Vec<Problem> {
-        let documents = parse_documents::<IgnoredAny>(text, "").unwrap_or_default();
-        let positions = Positions::read(text);
-        documents
-            .iter()
-            .flat_map(|document| empty_approvers_warnings(&positions, document.number, &document.tree))
-            .collect()
-    }
-
     /// Serializes the file as YAML that YAML 1.1 tools read the same way.
     pub fn to_yaml(&self) -> String {
         write(self)
     }
 }
 
-/// Warns about policies with an empty `approvers` key. The key counts as absent, so everyone can approve, although the
-/// author might have meant to name people.
-pub(crate) fn empty_approvers_warnings(positions: &Positions, document: usize, tree: &Tree) -> Vec<Problem> {
-    let Some(Tree::List(policies)) = tree.get("policies") else { return Vec::new() };
-    let empty = policies.iter().enumerate().filter(|(_, policy)| policy.get("approvers").is_some_and(Tree::is_null));
-    let message = t!(policy_files.approvers_empty);
-    let problem = |(number, _): (usize, &Tree)| {
-        Problem::at(positions, document, &Path::from_key("policies").index(number).key("approvers"), message)
+/// Refuses an `approvers` key without a value, as remains when its last entry is commented out. The key would count as absent,
+/// so that everyone could approve.
+pub(crate) fn check_approvers_have_values(text: &str, document: usize, tree: &Tree) -> Result<(), Problem> {
+    let Some(Tree::List(policies)) = tree.get("policies") else { return Ok(()) };
+    let Some(index) = policies.iter().position(|policy| policy.get("approvers").is_some_and(Tree::is_null)) else {
+        return Ok(());
     };
-    empty.map(problem).collect()
+    let path = Path::from_key("policies").index(index).key("approvers");
+    Err(Problem::at(&Positions::read(text), document, &path, t!(policy_files.approvers_empty)))
 }

@@ -70,12 +70,11 @@ fn file_with_bom_and_crlf_is_accepted() {
 }
 
 #[test]
-fn empty_approvers_key_causes_a_warning() {
-    let report =
-        report(&file_with("    actions: [release.deploy]\n", "    actions: [release.deploy]\n    approvers:\n"));
-    let [warning] = &report.warnings[..] else { panic!("{report:?}") };
-    assert_eq!((warning.line, warning.field.as_str()), (13, "policies[0].approvers"));
-    assert!(warning.message.contains("everyone who can review"), "{warning}");
+fn empty_approvers_key_is_refused() {
+    let text = file_with("    actions: [release.deploy]\n", "    actions: [release.deploy]\n    approvers:\n");
+    let [problem] = &problems(&text)[..] else { panic!("expected one problem") };
+    assert_eq!((problem.line, problem.field.as_str()), (13, "policies[0].approvers"));
+    assert!(problem.message.contains("everyone who can review"), "{problem}");
 }
 
 #[test]

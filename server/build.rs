@@ -15,8 +15,9 @@ use std::{env, fs, io};
 const MISSING_NODE_MESSAGE: &str = "The server's styles need Node.js 26 or newer. Install it from https://nodejs.org and run this \
                           again, or set COUNTERSIGN_SITE to an empty text to build a server without styles.";
 
-const MISSING_SETTINGS_MESSAGE: &str = "Countersign's pages need two settings that `cargo install` doesn't read from the repository. \
-                              Put them before the command:\n  \
+const MISSING_SETTINGS_MESSAGE: &str = "Countersign needs settings that `cargo install` doesn't read from the repository. \
+                              Run:\n  \
+                              export LIBSQLITE3_FLAGS=-DSQLITE_ENABLE_QPSG\n  \
                               SERVER_FN_PREFIX=/forms RUSTFLAGS='--cfg erase_components' cargo install …";
 
 fn main() -> io::Result<()> {

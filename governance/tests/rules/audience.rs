@@ -13,7 +13,7 @@ use governance::ids::{ClaimId, MemberId};
 use governance::payloads::payload;
 use governance::policy::Quorum;
 use governance::request::ReviewInput;
-use governance::request::{Basis, Outcome, Verdict};
+use governance::request::{Basis, Outcome, Unasked, Verdict};
 use governance::samples::{ANA, BO, CY, DI, EL, SRE, facts, noon, request_input};
 use governance::{Digest, Facts, Request};
 use std::collections::BTreeSet;
@@ -430,4 +430,17 @@ fn escalation_tells_non_approvers_that_their_team_was_notified() {
     };
     assert_eq!(why(ANA), "You can approve this: Gate needs your approval");
     assert_eq!(why(BO), "Your team is notified of requests that wait too long");
+}
+
+#[test]
+fn requester_is_notified_why_no_one_was_asked() {
+    let facts = org_facts([policy_needing(1)]);
+    let request = open_request(&facts);
+    let explain = |asked: &[MemberId], muted: &[MemberId]| {
+        let why = request.why_unasked(&member_set(asked), &member_set(muted), &facts, noon());
+        why.map(Unasked::sentence)
+    };
+    assert_eq!(explain(&[ANA, BO], &[ANA]), None);
+    assert!(explain(&[ANA], &[ANA]).unwrap().contains("turned notifications off"));
+    assert!(explain(&[], &[]).unwrap().contains("too few people"));
 }

@@ -670,3 +670,31 @@ fn public_key_round_trips_through_pem_and_invalid_pem_is_rejected() {
     assert_eq!(SigningKey::from_bytes(&key().to_bytes()).public(), public);
     assert_eq!(format!("{:?}", key()), format!("SigningKey({})", public.id()));
 }
+
+#[test]
+fn trusted_keys_contain_only_the_given_keys() {
+    let keys = TrustedKeys::from_iter([key().public()]);
+    assert!(keys.contains(&key().public()));
+    assert!(!keys.contains(&SigningKey::from_bytes(&[9; 32]).public()));
+}
+
+#[test]
+fn advice_fits_the_kind_of_fault() {
+    for (kind, advice) in [
+        (FaultKind::Edited, "Compare this event"),
+        (FaultKind::Missing, "the missing events"),
+        (FaultKind::Cut, "the newer events"),
+        (FaultKind::UnknownKey, "whose key"),
+    ] {
+        assert!(kind.advice().contains(advice), "{kind:?}");
+    }
+}
+
+#[test]
+fn edit_after_omitted_events_names_them_as_suspects() {
+    let (header, mut lines) = partial_export(&log());
+    let event = lines.iter().position(|line| line.contains("\"sequence\":30,")).unwrap();
+    lines[event] = lines[event].replace("fine", "bad");
+    let fault = verify_lines(&header, &lines).unwrap_err();
+    assert!(fault.description.contains("one of the 9 filtered-out events"), "{fault}");
+}

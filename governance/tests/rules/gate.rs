@@ -12,6 +12,7 @@ use governance::request::{Basis, RequestInput, State};
 use governance::samples::{
     DI, EL, EU_1, PRODUCTION, STAGING, TO_PRODUCTION, noon, policy, production_gate, request_input,
 };
+use governance::wire::requests::TargetBody;
 use governance::{Action, Facts, Gate, Mode, Permission, Place, Policy, Refusal, Request, Scope, Target, Template};
 use uuid::Uuid;
 
@@ -243,4 +244,40 @@ fn decision_has_a_finding_for_every_policy_matched_or_not() {
         decision.findings.iter().map(|finding| (finding.description.as_str(), finding.holds)).collect();
     assert_eq!(summaries, [("Production Deploy Gate applies", true), ("Staging doesn't apply", false)]);
     assert_eq!(decision.matched.len(), 1);
+}
+
+#[test]
+fn empty_name_is_refused_only_if_it_would_skip_a_freeze() {
+    let mut facts = org_facts([]);
+    let body = TargetBody { project: None, environment: Some(String::new()), cluster: Some("eu-1".into()) };
+    let target = body.resolve(&facts.resources).unwrap();
+    assert_eq!(body.check_empty_names(Action::ClusterScale, &target, &facts), Ok(()));
+
+    freeze(&mut facts, PRODUCTION, "Incident");
+    let errors = body.check_empty_names(Action::ClusterScale, &target, &facts).unwrap_err();
+    let message = errors.message_for("target.environment").unwrap();
+    assert!(message.contains("would skip the freeze of api / production"), "{message}");
+}
+
+#[test]
+fn plan_without_a_request_is_recorded_as_cancelled_and_needs_the_right_to_request() {
+    let mut facts = org_facts([policy_needing(1)]);
+    let empty = Request::open_empty_plan(request_input(), &facts, noon()).unwrap().request;
+    let refused = Request::open_refused_plan(request_input(), &facts, noon()).unwrap().request;
+    assert_eq!((empty.gate, refused.gate), (Gate::Allowed, Gate::Blocked));
+    assert!(matches!((empty.state, refused.state), (State::Cancelled { .. }, State::Cancelled { .. })));
+
+    change_member(&mut facts, EL, |member| member.roles.clear());
+    let outcome = Request::open_empty_plan(request_input(), &facts, noon());
+    assert_eq!(outcome, Err(Refusal::MayNot(Permission::RequestsOpen)));
+}
+
+#[test]
+fn request_has_its_own_target_and_those_that_it_touches() {
+    let staging = Target { environment: Some(STAGING), ..TO_PRODUCTION };
+    let mut request = Request::open(request_input(), &org_facts([]), noon()).unwrap().request;
+    assert!(request.has_target(&TO_PRODUCTION) && !request.has_target(&staging));
+
+    request.touches.insert(staging);
+    assert!(request.has_target(&staging));
 }

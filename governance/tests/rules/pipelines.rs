@@ -1,7 +1,8 @@
 //! Tests of requests from pipelines (docs/reference/rules.md, sections 4, 5 and 6, and docs/guides/service-accounts.md).
 
 use crate::rules::fixtures::{
-    approve, custom_policy, only_approvers, open_request, org_facts, policy_needing, state, violation_codes, violations,
+    approve, bind, custom_policy, only_approvers, open_request, org_facts, policy_needing, state, violation_codes,
+    violations,
 };
 use governance::event::{Actor, TriggerRef};
 use governance::ids::{MemberId, TokenId};
@@ -10,7 +11,8 @@ use governance::policy::approvers::{Eligibility, IneligibilityReason, eligibilit
 use governance::request::RequestInput;
 use governance::samples::{ANA, BO, CY, DI, EL, noon, request_input};
 use governance::{
-    CodeHost, Facts, Member, Permission, Policy, Refusal, Request, Requesters, Roster, ServiceAccount, StateName,
+    CodeHost, Facts, Member, Mode, Permission, Place, Policy, Refusal, Request, Requesters, Roster, ServiceAccount,
+    StateName,
 };
 use uuid::Uuid;
 
@@ -157,6 +159,24 @@ fn a_policy_can_demand_an_id_token_that_proves_who_started_the_job() {
     demands(&mut facts.policies.policies[0]);
     let refused = reported.reevaluate(&facts, Actor::Member { id: DI, token: None }, noon()).unwrap_err();
     assert_eq!(violation_codes(&violations(refused)), ["unknown-trigger"]);
+}
+
+#[test]
+fn test_mode_predicts_the_refusal_of_an_unknown_starter_only_for_jobs() {
+    let mut facts = facts([]);
+    let policy = custom_policy(1, |policy| policy.template.conditions.unknown_trigger = Some(UnknownTrigger::Block));
+    bind(&mut facts, 1, &policy, Place::Organization, Mode::Observe);
+
+    for (input, expected) in [
+        (job_input(EL, None), &["unknown-trigger"][..]),
+        (job_input(DEPLOYMENTS, None), &["unknown-trigger"]),
+        (job_input(EL, Some(CY)), &[]),
+        (request_input(), &[]),
+    ] {
+        let starter = input.triggered_by.clone();
+        let request = Request::open(input, &facts, noon()).unwrap().request;
+        assert_eq!(violation_codes(&request.refusals_if_enforced(starter.as_ref(), &facts.roster)), expected);
+    }
 }
 
 #[test]

@@ -56,6 +56,17 @@ fn policy_can_name_a_reader_of_a_private_cluster_by_their_id_team_or_role() {
 }
 
 #[test]
+fn request_in_a_private_cluster_is_hidden_from_those_without_a_part_in_it() {
+    let facts = org_facts([]);
+    let sync = open_sync(&facts);
+    let private = serde_json::from_value(json!({ "mode": "private", "grants": [] })).unwrap();
+    let roster = facts.roster.with_access([(Resource::from(EU_1), private)]);
+
+    assert!(!ReadLimit::for_member(CY, &roster).unwrap().allows(&sync));
+    assert!(ReadLimit::for_member(sync.requester, &roster).unwrap().allows(&sync));
+}
+
+#[test]
 fn secrets_are_hidden_from_outsiders_also_in_an_open_cluster() {
     let facts = org_facts([]);
     let sync = open_sync(&facts);

@@ -227,3 +227,13 @@ fn sample_production_policy_needs_the_tech_lead_even_with_enough_teams() {
     leave_team(&mut later, BO, PLATFORM);
     assert_eq!(state(&approve(request, &later, ANA).unwrap().request), StateName::Approved);
 }
+
+#[test]
+fn request_awaits_a_review_only_from_those_who_can_give_one_now() {
+    let facts = org_facts([policy_needing(2)]);
+    let request = approved_by(&facts, &[ANA]);
+    assert!(request.awaits_review_by(BO, &facts, noon()));
+    assert!(!request.awaits_review_by(ANA, &facts, noon()), "has reviewed");
+    assert!(!request.awaits_review_by(EL, &facts, noon()), "the requester");
+    assert!(!request.awaits_review_by(BO, &facts, noon() + TimeDelta::days(8)), "expired");
+}

@@ -36,6 +36,17 @@ fn freeze_makes_an_approval_wait_unless_it_has_expired() {
 }
 
 #[test]
+fn wait_ends_only_when_the_freeze_does() {
+    let open = org_facts([policy_needing(1)]);
+    let mut frozen = open.clone();
+    freeze(&mut frozen, PRODUCTION, "Quarter end");
+    let waiting = approved_by(&open, &[ANA]).update_wait(&frozen, after(1)).unwrap().request;
+
+    assert_eq!(waiting.clone().update_wait(&frozen, after(2)), None);
+    assert_eq!(event_kinds(&waiting.update_wait(&open, after(3)).unwrap()), [EventKind::RequestReady]);
+}
+
+#[test]
 fn failure_holds_the_next_request_until_someone_lets_it_go_on() {
     let facts = org_facts([policy_needing(1)]);
     let request = approved_by(&facts, &[ANA]);

@@ -121,3 +121,13 @@ fn session_is_in_force_only_while_its_holder_has_the_permission() {
     let unknown = governance::ids::BreakGlassSessionId(uuid::Uuid::nil());
     assert!(sessions.find_usable(unknown, &facts.roster, noon()).is_none());
 }
+
+#[test]
+fn restore_ends_only_the_running_sessions_from_before_it() {
+    let later = noon() + TimeDelta::minutes(10);
+    let is_ended = |restored_at, at| deploy_session().end_after_restore(restored_at, &facts(), at).is_some();
+    assert!(is_ended(noon() + one_second(), later));
+    assert!(is_ended(noon(), later), "a session from the same moment");
+    assert!(!is_ended(noon() - one_second(), later), "a session that started after the restore");
+    assert!(!is_ended(later, session_end()), "a session that has expired");
+}

@@ -249,12 +249,12 @@ fn decision_has_a_finding_for_every_policy_matched_or_not() {
 #[test]
 fn empty_name_is_refused_only_if_it_would_skip_a_freeze() {
     let mut facts = org_facts([]);
-    let body = TargetBody { project: None, environment: Some(String::new()), cluster: Some("eu-1".into()) };
+    let body = TargetBody { project: Some("api".into()), environment: Some(String::new()), cluster: None };
     let target = body.resolve(&facts.resources).unwrap();
-    assert_eq!(body.check_empty_names(Action::ClusterScale, &target, &facts), Ok(()));
+    assert_eq!(body.check_empty_names(Action::ReleaseDeploy, &target, &facts), Ok(()));
 
     freeze(&mut facts, PRODUCTION, "Incident");
-    let errors = body.check_empty_names(Action::ClusterScale, &target, &facts).unwrap_err();
+    let errors = body.check_empty_names(Action::ReleaseDeploy, &target, &facts).unwrap_err();
     let message = errors.message_for("target.environment").unwrap();
     assert!(message.contains("would skip the freeze of api / production"), "{message}");
 }

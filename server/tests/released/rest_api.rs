@@ -10,6 +10,7 @@ const ANNOUNCED: &[&str] = &[
     "POST /approval-policies 201.warnings: is gone",
     "POST /approval-policies/{id}/archival 200.warnings: is gone",
     r#"GET /policy-set/file: the parameter "query":"limits" is gone"#,
+    "GET /policy-set/file: no longer answers 422 with application/problem+json",
 ];
 
 #[derive(Clone, Copy, PartialEq)]

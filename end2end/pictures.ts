@@ -63,7 +63,9 @@ async function openGate(page: Page) {
 async function main(folder: string) {
   const server = await startServer(DEMO);
   try {
-    const browser = await chromium.launch({ executablePath: process.env.CHROMIUM || undefined, args: ["--disable-gpu"] });
+    // With hinting, Chromium on Linux rounds the width of each letter, and some words run together.
+    const args = ["--disable-gpu", "--font-render-hinting=none"];
+    const browser = await chromium.launch({ executablePath: process.env.CHROMIUM || undefined, args });
     for (const { file, member, path, open } of PICTURES) {
       const page = await browser.newPage({ baseURL: server.url, viewport: { width: 1440, height: 900 }, reducedMotion: "reduce" });
       await page.request.post("/api/v1/session", { data: { email: `${member}@northwind.example`, password: PASSWORD } });

@@ -72,7 +72,7 @@ impl Demo {
         }
         drop(client);
         server.stop()?;
-        // Release 0.1.0 leaves its last writes in the WAL file, which isn't copied.
+        // The WAL file isn't copied, so it must hold no writes.
         rusqlite::Connection::open(&demo.database)?.execute_batch("PRAGMA wal_checkpoint(TRUNCATE)")?;
         Ok(demo)
     }

@@ -239,8 +239,12 @@ test("without the wasm the preview still updates, and its button works when requ
   const { policy } = await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
   await owner.route(WASM_URL, (route) => route.abort());
   await owner.goto(`/approval-policies/${policy}/edit`);
-  await field(owner, "Approvals").fill("2");
+  // The focus comes first, because the change starts a timer that replaces the button.
   await previewButton(owner).focus();
+  await field(owner, "Approvals").evaluate((input: HTMLInputElement) => {
+    input.value = "2";
+    input.dispatchEvent(new Event("input", { bubbles: true }));
+  });
   await expect(summary(owner)).toContainText("2 approvals");
   await expect(previewButton(owner)).toBeFocused();
 

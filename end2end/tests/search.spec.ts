@@ -19,6 +19,8 @@ test("Ctrl+K opens the search dialog, and the arrow keys and Enter open a result
   await expect(dialog.getByRole("link").first()).toBeFocused();
   await owner.keyboard.press("Enter");
   await expect(owner).toHaveURL(`/approvals/${id}`);
+  // The URL changes before the page's scripts listen for keys.
+  await owner.waitForLoadState();
 
   await owner.keyboard.press("Control+k");
   await owner.keyboard.type("simul");
